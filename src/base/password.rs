@@ -52,14 +52,20 @@ pub(crate) enum Origin {
 
 /// Returns the most serious flaw of a new password. The caller decides whether to refuse it.
 pub(crate) fn check(password: &[u8], origin: Origin) -> Result<(), Flaw> {
-    match password {
-        [] => Err(Flaw::Empty),
-        _ if password.len() > MAX_PASSWORD_BYTES => Err(Flaw::TooLong),
-        _ if VARIABLE.is_match(password) => Err(Flaw::Variable),
-        _ if origin == Origin::Inline && PLACEHOLDER.is_match(password) => Err(Flaw::Placeholder),
-        _ if password.contains(&b'\n') || password.contains(&b'\r') => Err(Flaw::LineBreak),
-        [.., b' ' | b'\t'] => Err(Flaw::TrailingSpace),
-        _ => Ok(()),
+    if password.is_empty() {
+        Err(Flaw::Empty)
+    } else if password.len() > MAX_PASSWORD_BYTES {
+        Err(Flaw::TooLong)
+    } else if VARIABLE.is_match(password) {
+        Err(Flaw::Variable)
+    } else if origin == Origin::Inline && PLACEHOLDER.is_match(password) {
+        Err(Flaw::Placeholder)
+    } else if password.contains(&b'\n') || password.contains(&b'\r') {
+        Err(Flaw::LineBreak)
+    } else if password.ends_with(b" ") || password.ends_with(b"\t") {
+        Err(Flaw::TrailingSpace)
+    } else {
+        Ok(())
     }
 }
 

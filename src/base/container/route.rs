@@ -88,7 +88,8 @@ impl Route {
         {
             return Err("the runtime no longer reports the address".to_owned());
         }
-        let (Address { host, port, basis }, workload) = (address, &link.service.workload);
+        let Address { host, port, basis } = address;
+        let workload = &link.service.workload;
         let place = match workload {
             Workload::Pod(_) => format!("port {} of the node", link.service.port),
             Workload::Container(_) if host.contains(':') => format!("[{host}]:{port}"),
@@ -175,12 +176,13 @@ impl Link {
     fn recent_address(&mut self, max_age: Duration) -> Result<Address, Error> {
         let is_fresh = self.updated.elapsed() < max_age;
         let is_valid = self.forward.as_ref().map_or(is_fresh, Forward::is_alive);
-        if let Some(address) = self.address.as_ref().filter(|_| is_valid) {
+        if is_valid && let Some(address) = &self.address {
             return address.clone();
         }
         self.forward = None;
         let address = self.connect(!is_fresh || self.address.is_some());
-        (self.address, self.updated) = (Some(address.clone()), Instant::now());
+        self.address = Some(address.clone());
+        self.updated = Instant::now();
         address
     }
 
@@ -189,7 +191,8 @@ impl Link {
         let workload = self.service.workload.refresh()?;
         let has_restarted = workload.state().started != self.service.workload.state().started;
         if has_restarted {
-            (self.service, self.logged) = ((self.service.read_settings)(workload), None);
+            self.service = (self.service.read_settings)(workload);
+            self.logged = None;
         } else {
             self.service.workload = workload;
         }

@@ -42,7 +42,8 @@ impl Routes {
     pub(crate) fn service_of(&self, member: &Member) -> Option<&Service> {
         let best = self.services().filter_map(|it| it.likeness(member)).max()?;
         let mut found = self.services().filter(|it| it.likeness(member) == Some(best));
-        found.next().filter(|_| found.next().is_none())
+        let first = found.next()?;
+        found.next().is_none().then_some(first)
     }
 
     /// Opens all routes at once, so that the start of kubectl does not count against a request.
@@ -56,14 +57,21 @@ impl Routes {
             let _ = thread::Builder::new().spawn(move || sender.send((at, route.address())));
         }
         drop(sender);
-        let (mut is_open, mut first_error) = (false, None);
+        let mut is_open = false;
+        let mut first_error = None;
         while let Ok((at, result)) = results.recv_timeout(limit) {
             match result {
-                Ok(_) => (is_open, limit) = (true, GRACE),
+                Ok(_) => {
+                    is_open = true;
+                    limit = GRACE;
+                }
                 Err(error) if at == 0 => first_error = Some(error),
                 Err(_) => {}
             }
         }
-        first_error.filter(|_| !is_open).map_or(Ok(is_open), Err)
+        if !is_open && let Some(error) = first_error {
+            return Err(error);
+        }
+        Ok(is_open)
     }
 }

@@ -125,8 +125,10 @@ impl Call {
         };
         let mut child = Running(start().map_err(|error| self.start_failure(&error))?);
         let max_time = self.timeout.saturating_mul(limits.timeouts);
-        let (mut tail, mut size) = (Tail::default(), 0);
-        let (mut silence, mut total) = (Duration::ZERO, Duration::ZERO);
+        let mut tail = Tail::default();
+        let mut size = 0;
+        let mut silence = Duration::ZERO;
+        let mut total = Duration::ZERO;
         let mut has_exited = || !matches!(child.0.try_wait(), Ok(None));
         loop {
             let started = Instant::now();

@@ -31,11 +31,6 @@ impl Selector {
         pod: Option<&str>,
         context: Option<&str>,
     ) -> Result<Option<Self>, Error> {
-        // Any other name could be read as a flag or as another kind of object.
-        let is_name = |name: &str| {
-            name.starts_with(|c: char| c.is_ascii_alphanumeric())
-                && name.chars().all(|c| c.is_ascii_alphanumeric() || "-_.".contains(c))
-        };
         let problem = match (container, pod, context) {
             (None, None, None) => return Ok(None),
             (Some(_), Some(_), _) => "--container and --pod cannot be used together",
@@ -102,16 +97,26 @@ impl Selector {
                     _ => None,
                 };
                 Error::expect_runtime(Runtime::ApiServer, saved, server.as_deref())?;
-                let (namespace, name) = (namespace.clone().unwrap_or_default(), name.clone());
+                let namespace = namespace.clone().unwrap_or_default();
+                let name = name.clone();
                 let wanted = Pod { context, server, namespace, name, runner, ..Pod::default() };
                 let found = wanted.find(origin.deployment.as_deref());
-                found.map(Workload::Pod).map_err(|error| match &*wanted.namespace {
-                    kind if error.is_not_found() && OBJECT_KINDS.contains(&kind) => {
-                        Error::ObjectKind { kind: wanted.namespace, name: wanted.name }
+                match found {
+                    Ok(pod) => Ok(Workload::Pod(pod)),
+                    Err(error)
+                        if error.is_not_found() && OBJECT_KINDS.contains(&&*wanted.namespace) =>
+                    {
+                        Err(Error::ObjectKind { kind: wanted.namespace, name: wanted.name })
                     }
-                    _ => error,
-                })
+                    Err(error) => Err(error),
+                }
             }
         }
     }
+}
+
+/// Any other name could be read as a flag or as another kind of object.
+fn is_name(name: &str) -> bool {
+    name.starts_with(|c: char| c.is_ascii_alphanumeric())
+        && name.chars().all(|c| c.is_ascii_alphanumeric() || "-_.".contains(c))
 }

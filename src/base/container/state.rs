@@ -52,12 +52,12 @@ impl State {
         Self {
             is_running,
             status: status.to_owned(),
-            started: time(state.started_at.as_deref()).filter(|_| is_running),
+            started: if is_running { time(state.started_at.as_deref()) } else { None },
             restarts: inspect.restart_count,
             is_restarting,
             // A start resets the exit code.
             last_exit: (!is_running && !matches!(status, "created" | "paused")).then_some(exit),
-            obstacle: state.error.as_deref().filter(|_| !is_running).map(quote),
+            obstacle: if is_running { None } else { state.error.as_deref().map(quote) },
             failing_check: is_unhealthy.then_some("health check"),
             fatal_probe: None,
         }
@@ -97,17 +97,22 @@ impl State {
 
     /// Continues a sentence about the container with its state, its restarts and its last exit.
     pub(crate) fn history(&self) -> String {
-        let mut text = match self.is_running {
-            true => "runs".to_owned(),
-            false => format!("is not running ({})", self.status),
+        let mut text = if self.is_running {
+            "runs".to_owned()
+        } else {
+            format!("is not running ({})", self.status)
         };
         if self.restarts > 0 {
             text += &format!(" after {}", count(self.restarts, "restart"));
         }
         if let Some(exit) = self.last_exit {
             text += &format!(", and its last run ended with exit code {}", exit.code);
-            text.extend(exit.is_out_of_memory.then_some(" (OOMKilled)"));
-            text.extend(exit.time.map(|time| format!(" on {}", utc_minute(time.unix_seconds()))));
+            if exit.is_out_of_memory {
+                text += " (OOMKilled)";
+            }
+            if let Some(time) = exit.time {
+                text += &format!(" on {}", utc_minute(time.unix_seconds()));
+            }
         }
         text
     }

@@ -92,7 +92,8 @@ pub(super) fn check_range(
 ) -> Result<(), Error> {
     let wanted = length as u64;
     if offset.checked_add(wanted).is_none_or(|end| end > image.len()) {
-        let (file, length) = (image.path().to_owned(), image.len());
+        let file = image.path().to_owned();
+        let length = image.len();
         return Err(Error::PastEnd { file, length, offset, wanted });
     }
     Ok(())

@@ -133,7 +133,8 @@ impl Image for Mapped {
 impl Window for Mapped {
     fn extend(&self) -> Result<u64, Error> {
         let (Some(map), Some(file)) = (&self.map, &self.file) else { return Ok(self.len()) };
-        let (before, now) = (self.len(), length_of(&self.path, file)?.min(map.len() as u64));
+        let before = self.len();
+        let now = length_of(&self.path, file)?.min(map.len() as u64);
         if self.locks && before < now {
             let index = |at| usize::try_from(at).expect("offsets inside a map fit usize");
             self.lock(&map[index(before)..index(now)])?;

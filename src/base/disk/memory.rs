@@ -315,7 +315,8 @@ impl Handle for MemoryFile {
     }
 
     fn named(&self, path: &Path) -> Arc<dyn Handle> {
-        let (inode, lock) = (self.inode.clone(), self.lock.clone());
+        let inode = self.inode.clone();
+        let lock = self.lock.clone();
         Arc::new(MemoryFile { path: path.to_owned(), inode, write: self.write, lock })
     }
 

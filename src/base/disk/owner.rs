@@ -36,26 +36,24 @@ impl Owner {
     /// Changes the owner of an existing directory, such as a new mount point, but not that of its
     /// contents. It skips a path with a link that root does not own, which could lead anywhere.
     pub(crate) fn take_directory(self, path: &Path) -> Result<(), Error> {
-        let change = || {
-            // A final slash would hide a link.
-            for part in std::path::absolute(path)?.components().as_path().ancestors() {
-                let metadata = part.symlink_metadata()?;
-                if metadata.is_symlink() && metadata.uid() != 0 {
-                    return Ok(());
-                }
-            }
-            let directory = File::open(path)?;
-            if directory.metadata()?.uid() == self.user {
+        let failed = |source| Error::Failed { operation: "chown", file: path.to_owned(), source };
+        self.change_directory_owner(path).map_err(failed)
+    }
+
+    fn change_directory_owner(self, path: &Path) -> io::Result<()> {
+        // A final slash would hide a link.
+        for part in std::path::absolute(path)?.components().as_path().ancestors() {
+            let metadata = part.symlink_metadata()?;
+            if metadata.is_symlink() && metadata.uid() != 0 {
                 return Ok(());
             }
-            self.take_file(&directory)?;
-            sync_all(&directory)
-        };
-        change().map_err(|source| Error::Failed {
-            operation: "chown",
-            file: path.to_owned(),
-            source,
-        })
+        }
+        let directory = File::open(path)?;
+        if directory.metadata()?.uid() == self.user {
+            return Ok(());
+        }
+        self.take_file(&directory)?;
+        sync_all(&directory)
     }
 
     /// Changes the owner of a directory tree that this process created.

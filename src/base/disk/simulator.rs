@@ -425,9 +425,11 @@ impl Storage for Simulator {
         else {
             return Err(fault("list", path, io::ErrorKind::NotFound));
         };
-        let names = directory.visible.iter();
-        let entry = |(name, node): (&OsString, &usize)| (name.clone(), state.is_directory(*node));
-        Ok(names.map(entry).map(|(name, is_dir)| Name { name, is_dir }).collect())
+        let mut names = Vec::new();
+        for (name, node) in &directory.visible {
+            names.push(Name { name: name.clone(), is_dir: state.is_directory(*node) });
+        }
+        Ok(names)
     }
 
     fn sync_dir(&self, path: &Path) -> Result<(), Error> {

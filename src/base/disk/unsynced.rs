@@ -113,7 +113,8 @@ mod tests {
     #[test]
     fn symlinks_and_replaced_files_are_handled_as_on_disk() {
         let dir = tempfile::tempdir().unwrap();
-        let (target, link) = (dir.path().join("target"), dir.path().join("link"));
+        let target = dir.path().join("target");
+        let link = dir.path().join("link");
         std::fs::create_dir(&target).unwrap();
         std::os::unix::fs::symlink(&target, &link).unwrap();
         let storage = Unsynced(OnDisk::default());

@@ -33,10 +33,12 @@ impl Excerpt {
     pub(crate) fn new(text: &str, origin: Origin) -> Self {
         let mut lines = text.trim_end().lines().map(|line| Self::of_line(line, origin));
         let first = lines.next().unwrap_or(Self(String::new()));
-        match (origin == Origin::Runtime).then(|| lines.next_back()).flatten() {
-            Some(last) => first.with_cause(&last),
-            None => first,
+        if origin == Origin::Runtime
+            && let Some(last) = lines.next_back()
+        {
+            return first.with_cause(&last);
         }
+        first
     }
 
     fn of_line(line: &str, origin: Origin) -> Self {

@@ -73,7 +73,8 @@ impl Url {
 
     /// Splits a list at the commas that are not in a password, and skips empty items.
     pub(crate) fn list(text: &str) -> Vec<Self> {
-        let (mut items, mut start) = (Vec::new(), 0);
+        let mut items = Vec::new();
+        let mut start = 0;
         for (comma, _) in text.match_indices(',') {
             let before_next_scheme = text[comma..].split("://").next().unwrap_or_default();
             if !(before_next_scheme.contains('@') && ends_in_password(&text[start..comma])) {
@@ -99,8 +100,13 @@ fn is_socket(text: &str) -> bool {
 
 /// Returns whether the text after the last colon cannot be a port.
 fn ends_in_password(text: &str) -> bool {
-    let end = split_scheme(text).1.rsplit_once(':').filter(|_| !is_socket(text));
-    end.is_some_and(|(_, end)| end.split('/').next().unwrap_or(end).trim().parse::<u16>().is_err())
+    if is_socket(text) {
+        return false;
+    }
+    let (_, address) = split_scheme(text);
+    let Some((_, end)) = address.rsplit_once(':') else { return false };
+    let port = end.split('/').next().unwrap_or(end);
+    port.trim().parse::<u16>().is_err()
 }
 
 impl fmt::Display for Url {
@@ -128,7 +134,8 @@ mod tests {
     #[test]
     fn value_stays_exact_and_every_printed_form_is_redacted() {
         let text = "HTTP://u:canary@Host:080/?canary";
-        let (url, shown) = (Url::new(text), "HTTP://Host:080/");
+        let url = Url::new(text);
+        let shown = "HTTP://Host:080/";
         assert_eq!((url.exact(), &*url.to_string()), (text, shown));
         assert_eq!(format!("{url:?}"), format!("{shown:?}"));
         assert_eq!(serde_json::json!(url), shown);

@@ -55,8 +55,9 @@ pub(crate) fn undefined(name: &str) -> String {
 }
 
 pub(crate) fn invalid(name: &str, is_bool: bool, value: &[u8], error: &str) -> String {
-    match is_bool {
-        true => format!("invalid boolean value {} for -{name}: {error}", quoted(value)),
-        false => format!("invalid value {} for flag -{name}: {error}", quoted(value)),
+    if is_bool {
+        format!("invalid boolean value {} for -{name}: {error}", quoted(value))
+    } else {
+        format!("invalid value {} for flag -{name}: {error}", quoted(value))
     }
 }

@@ -118,20 +118,15 @@ pub(crate) fn uint(text: &[u8], base: u32) -> Result<u64, String> {
 
 /// Like [`uint`], with the kind of error.
 pub(crate) fn magnitude(text: &[u8], base: u32) -> Result<u64, NumError> {
-    let any = base == 0;
-    let (base, digits) = match text {
-        [] => return Err(NumError::Syntax),
-        _ if !any => (base, text),
-        [b'0', b'b' | b'B', rest @ ..] if !rest.is_empty() => (2, rest),
-        [b'0', b'o' | b'O', rest @ ..] if !rest.is_empty() => (8, rest),
-        [b'0', b'x' | b'X', rest @ ..] if !rest.is_empty() => (16, rest),
-        [b'0', rest @ ..] => (8, rest),
-        _ => (10, text),
-    };
+    if text.is_empty() {
+        return Err(NumError::Syntax);
+    }
+    let is_any_base = base == 0;
+    let (base, digits) = if is_any_base { split_base_prefix(text) } else { (base, text) };
     let mut value: u64 = 0;
     let mut underscores = false;
     for &byte in digits {
-        if byte == b'_' && any {
+        if byte == b'_' && is_any_base {
             underscores = true;
             continue;
         }
@@ -142,6 +137,17 @@ pub(crate) fn magnitude(text: &[u8], base: u32) -> Result<u64, NumError> {
             .ok_or(NumError::Range)?;
     }
     if underscores && !underscores_are_valid(text) { Err(NumError::Syntax) } else { Ok(value) }
+}
+
+/// Returns the base that a prefix such as `0x` selects, and the digits after it.
+fn split_base_prefix(text: &[u8]) -> (u32, &[u8]) {
+    match text {
+        [b'0', b'b' | b'B', rest @ ..] if !rest.is_empty() => (2, rest),
+        [b'0', b'o' | b'O', rest @ ..] if !rest.is_empty() => (8, rest),
+        [b'0', b'x' | b'X', rest @ ..] if !rest.is_empty() => (16, rest),
+        [b'0', rest @ ..] => (8, rest),
+        _ => (10, text),
+    }
 }
 
 /// Returns whether every underscore is between two digits. A prefix such as `0x` counts as a digit.
@@ -214,7 +220,10 @@ pub(crate) fn duration(text: &[u8]) -> Result<i64, String> {
                 // Like Go, drop the digits that do not fit in 63 bits.
                 match fraction.checked_mul(10).and_then(|f| f.checked_add(u64::from(digit - b'0')))
                 {
-                    Some(next) if next <= limit => (fraction, scale) = (next, scale * 10.0),
+                    Some(next) if next <= limit => {
+                        fraction = next;
+                        scale *= 10.0;
+                    }
                     _ => break,
                 }
             }
@@ -348,7 +357,7 @@ pub(crate) fn comma_list(text: &[u8]) -> Result<Vec<Vec<u8>>, String> {
                         fields.push(field);
                         break;
                     }
-                    _ if line.is_empty() || line == b"\n" => {
+                    None | Some(b'\n') => {
                         fields.push(field);
                         return Ok(fields);
                     }

@@ -5,7 +5,7 @@
 use std::collections::VecDeque;
 use std::ops::Range;
 use std::sync::atomic::{AtomicUsize, Ordering::Relaxed};
-use std::sync::mpsc::{channel, sync_channel};
+use std::sync::mpsc::{Receiver, SyncSender, channel, sync_channel};
 use std::sync::{Mutex, PoisonError};
 use std::thread;
 
@@ -151,7 +151,10 @@ impl<I: Iterator<Item = Result<T, E>>, T, E> Jobs<I, T, E> {
         while queued < bytes && self.error.is_none() {
             let item = match self.items.next() {
                 Some(Ok(item)) => item,
-                Some(Err(error)) => return self.error = Some(error),
+                Some(Err(error)) => {
+                    self.error = Some(error);
+                    return;
+                }
                 None => return,
             };
             let size = size(&item) + ITEM_BYTES;
@@ -176,8 +179,10 @@ fn run_round<T: Send, R: Send>(
     let written = AtomicUsize::new(0);
     let threads = if queue.len() > 1 { cores(usize::MAX) } else { 1 };
     let jobs = (0..queue.len()).map(|_| {
-        let job = (written.load(Relaxed) < MAX_OUTPUT_BYTES).then(|| queue.pop_front());
-        job.flatten().unwrap_or_default().0
+        if written.load(Relaxed) >= MAX_OUTPUT_BYTES {
+            return Vec::new();
+        }
+        queue.pop_front().unwrap_or_default().0
     });
     let run = |item| {
         let mut output = Vec::new();
@@ -205,26 +210,16 @@ pub(crate) fn ordered_output<R: Send, E>(
     mut sink: impl FnMut(&[u8]) -> Result<(), E>,
     mut finish: impl FnMut(R) -> Result<(), E>,
 ) -> Result<(), E> {
-    let (threads, run) = (threads.min(jobs).max(1), &run);
+    let threads = threads.min(jobs).max(1);
+    let run = &run;
     thread::scope(|scope| {
         let spawn = |first: usize| {
             let (output, receiver) = sync_channel(2);
             let (recycle, spare) = channel();
-            let work = move || {
-                let swap = |buffer: &mut Vec<u8>| {
-                    std::mem::replace(buffer, spare.try_recv().unwrap_or_default())
-                };
-                let mut buffer = Vec::new();
-                for job in (first..jobs).step_by(threads) {
-                    let result =
-                        run(job, &mut buffer, &mut |full| drop(output.send((swap(full), None))));
-                    if output.send((swap(&mut buffer), Some(result))).is_err() {
-                        return;
-                    }
-                }
-            };
-            (threads > 1 && thread::Builder::new().spawn_scoped(scope, work).is_ok())
-                .then_some((receiver, recycle))
+            let work = move || run_worker((first..jobs).step_by(threads), run, &output, &spare);
+            let is_spawned =
+                threads > 1 && thread::Builder::new().spawn_scoped(scope, work).is_ok();
+            is_spawned.then_some((receiver, recycle))
         };
         // Returning drops the receivers, which stops the workers before the scope joins them.
         let workers: Vec<_> = (0..threads).map(spawn).collect();
@@ -258,6 +253,25 @@ pub(crate) fn ordered_output<R: Send, E>(
         }
         Ok(())
     })
+}
+
+/// Runs one thread's jobs of [`ordered_output`]. `spare` hands back the buffers that were written.
+fn run_worker<R>(
+    jobs: impl Iterator<Item = usize>,
+    run: &impl Fn(usize, &mut Vec<u8>, &mut Flush<'_>) -> R,
+    output: &SyncSender<(Vec<u8>, Option<R>)>,
+    spare: &Receiver<Vec<u8>>,
+) {
+    let swap =
+        |buffer: &mut Vec<u8>| std::mem::replace(buffer, spare.try_recv().unwrap_or_default());
+    let mut flush = |full: &mut Vec<u8>| drop(output.send((swap(full), None)));
+    let mut buffer = Vec::new();
+    for job in jobs {
+        let result = run(job, &mut buffer, &mut flush);
+        if output.send((swap(&mut buffer), Some(result))).is_err() {
+            return;
+        }
+    }
 }
 
 #[cfg(test)]
@@ -313,7 +327,8 @@ mod tests {
     #[test]
     fn stream_bounds_its_input_and_its_output() {
         const OUTPUT: usize = 1 << 20;
-        let (read, done) = (AtomicUsize::new(0), AtomicUsize::new(0));
+        let read = AtomicUsize::new(0);
+        let done = AtomicUsize::new(0);
         let items = std::iter::repeat_with(|| Ok::<_, ()>(read.fetch_add(1, Relaxed)));
         let work = |item, output: &mut Vec<u8>| {
             *output = vec![0; OUTPUT];

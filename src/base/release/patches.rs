@@ -47,7 +47,10 @@ impl Patches {
 
     /// Returns the later patch of `version` that brings the change, if `version` lacks it.
     pub(crate) fn after(self, version: &Version) -> Option<Version> {
-        let patch = self.of_minor(version.minor).filter(|_| version.major == 3)?;
+        if version.major != 3 {
+            return None;
+        }
+        let patch = self.of_minor(version.minor)?;
         (version.patch < patch).then(|| Version::new(3, version.minor, patch))
     }
 

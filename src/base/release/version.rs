@@ -51,13 +51,7 @@ impl Version {
     pub fn parse(text: &str) -> Option<Self> {
         let (text, build) = text.split_once('+').unwrap_or((text, ""));
         let (text, pre_release) = text.split_once('-').unwrap_or((text, ""));
-        let identifiers = |text: &str| {
-            text.is_empty()
-                || text.split('.').all(|part| {
-                    !part.is_empty() && part.bytes().all(|b| b.is_ascii_alphanumeric() || b == b'-')
-                })
-        };
-        if !identifiers(build) || !identifiers(pre_release) {
+        if !are_identifiers(build) || !are_identifiers(pre_release) {
             return None;
         }
         let mut parts = text.split('.').map(|part| part.parse().ok());
@@ -66,7 +60,8 @@ impl Version {
         if parts.next().is_some() {
             return None;
         }
-        let (pre_release, build) = (pre_release.to_owned(), build.to_owned());
+        let pre_release = pre_release.to_owned();
+        let build = build.to_owned();
         Some(Self { major, minor, patch, pre_release, build })
     }
 
@@ -87,6 +82,12 @@ impl fmt::Display for Version {
         }
         Ok(())
     }
+}
+
+/// Returns whether `text` is a valid pre-release or build of a version. It can be empty.
+fn are_identifiers(text: &str) -> bool {
+    let is_allowed = |byte: u8| byte.is_ascii_alphanumeric() || byte == b'-';
+    text.is_empty() || text.split('.').all(|part| !part.is_empty() && part.bytes().all(is_allowed))
 }
 
 #[cfg(test)]

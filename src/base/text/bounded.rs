@@ -51,11 +51,13 @@ impl<R: Read> Read for Bounded<R> {
 
 /// Reads all of `input`, which may have up to `limit` bytes.
 pub(crate) fn read(input: impl Read, limit: u64) -> io::Result<Vec<u8>> {
-    let (mut input, mut bytes) = (Bounded::new(input, limit), Vec::new());
+    let mut input = Bounded::new(input, limit);
+    let mut bytes = Vec::new();
     match input.read_to_end(&mut bytes) {
         Ok(_) => Ok(bytes),
         Err(error) if error.kind() == io::ErrorKind::OutOfMemory => {
-            let (read, limit) = (input.read >> 20, input.describe_limit());
+            let read = input.read >> 20;
+            let limit = input.describe_limit();
             let message = format!("out of memory after {read} MiB of input; the limit is {limit}");
             Err(io::Error::new(error.kind(), message))
         }

@@ -19,7 +19,9 @@ pub(crate) static ASSIGNMENT: LazyLock<Regex> = LazyLock::new(|| {
 ///
 /// It also reads systemd's values, in which `#` starts no comment. A shell's lexer would drop those words.
 pub(crate) fn split(text: &str) -> Vec<String> {
-    let (mut words, mut word, mut quote) = (Vec::new(), None::<String>, None);
+    let mut words = Vec::new();
+    let mut word = None::<String>;
+    let mut quote = None;
     let mut chars = text.chars();
     while let Some(next) = chars.next() {
         match (next, quote) {
@@ -28,8 +30,12 @@ pub(crate) fn split(text: &str) -> Vec<String> {
                     word.get_or_insert_default().push(escaped);
                 }
             }
-            ('"' | '\'', None) => (quote, word) = (Some(next), Some(word.unwrap_or_default())),
-            _ if quote == Some(next) => quote = None,
+            ('"' | '\'', None) => {
+                quote = Some(next);
+                // Empty quotes are a word too.
+                word.get_or_insert_default();
+            }
+            (_, Some(opening)) if next == opening => quote = None,
             (_, None) if next.is_whitespace() => words.extend(word.take()),
             _ => word.get_or_insert_default().push(next),
         }

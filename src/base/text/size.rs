@@ -8,7 +8,10 @@ pub(crate) const EXPECTED: &str = "expected a size such as 4096, 500MB or 1.5GiB
 /// Returns the size in whole bytes, rounded down. A fraction requires a unit.
 pub(crate) fn parse(text: &str) -> Option<u64> {
     let (number, unit) = split(text)?;
-    let (whole, fraction) = number.split_once('.').filter(|_| unit > 1).unwrap_or((number, ""));
+    let (whole, fraction) = match number.split_once('.') {
+        Some(parts) if unit > 1 => parts,
+        _ => (number, ""),
+    };
     let digits: u128 = format!("{whole}{fraction}").parse().ok()?;
     let scale = 10_u128.checked_pow(fraction.len().try_into().ok()?)?;
     (digits.checked_mul(unit.into())? / scale).try_into().ok()
@@ -33,7 +36,7 @@ pub(crate) fn split(text: &str) -> Option<(&str, u64)> {
 
 /// Like [`parse`], but requires a unit. For flags whose plain numbers follow Go's syntax.
 pub(crate) fn parse_with_unit(text: &str) -> Option<u64> {
-    parse(text).filter(|_| text.ends_with(char::is_alphabetic))
+    if text.ends_with(char::is_alphabetic) { parse(text) } else { None }
 }
 
 /// Formats a size as etcdctl does: in powers of 1000, with one decimal below ten.
@@ -48,7 +51,8 @@ pub(crate) fn humanize(bytes: u64) -> String {
     let mut unit = 0;
     let mut one = 1.0;
     while size >= one * 1000.0 && unit + 1 < UNITS.len() {
-        (unit, one) = (unit + 1, one * 1000.0);
+        unit += 1;
+        one *= 1000.0;
     }
     let value = (size / one * 10.0 + 0.5).floor() / 10.0;
     let unit = UNITS[unit];

@@ -85,7 +85,8 @@ fn verify_path<'a>(encoded: &[&'a [u8]], now: i64) -> Result<Vec<&'a [u8]>, Reje
     // pointers, which is what the casts to `STACK_OF(X509)` claim. Neither call takes ownership.
     // The policy OID is a static object, which AWS-LC never frees.
     let verified = unsafe {
-        let (leaf, untrusted) = (parsed[0].raw, untrusted.raw.cast());
+        let leaf = parsed[0].raw;
+        let untrusted = untrusted.raw.cast();
         if sys::X509_STORE_CTX_init(context.raw, store.raw, leaf, untrusted) != 1 {
             return Err(out_of_memory());
         }
@@ -148,7 +149,8 @@ fn verify_path<'a>(encoded: &[&'a [u8]], now: i64) -> Result<Vec<&'a [u8]>, Reje
 }
 
 fn parse(der: &[u8]) -> Option<Owned<sys::X509>> {
-    let (mut cursor, length) = (der.as_ptr(), c_long::try_from(der.len()).ok()?);
+    let mut cursor = der.as_ptr();
+    let length = c_long::try_from(der.len()).ok()?;
     // SAFETY: `d2i_X509` reads at most `length` bytes, copies what it keeps, and returns null or a
     // new object.
     unsafe { Owned::new(sys::d2i_X509(ptr::null_mut(), &raw mut cursor, length), sys::X509_free) }

@@ -64,7 +64,10 @@ impl Chain {
 
     /// Returns the key identifier of the CA, if the leaf states one and has no intermediates.
     pub(crate) fn authority_key(&self) -> Option<&[u8]> {
-        let leaf = self.parsed().next().filter(|_| self.certificates.len() == 1)?;
+        if self.certificates.len() != 1 {
+            return None;
+        }
+        let leaf = self.parsed().next()?;
         leaf.extensions().iter().find_map(|extension| match extension.parsed_extension() {
             ParsedExtension::AuthorityKeyIdentifier(id) => Some(id.key_identifier.as_ref()?.0),
             _ => None,

@@ -41,7 +41,8 @@ impl ServerCertVerifier for ServerVerifier {
             roots.verify(leaf, intermediates, Usage::Server, now)?;
             let info = CertificateInfo::parse(leaf).ok_or(CertificateError::BadEncoding)?;
             if !info.is_valid_for(&name.to_str()) {
-                let (expected, presented) = (name.to_owned(), info.names());
+                let expected = name.to_owned();
+                let presented = info.names();
                 return Err(CertificateError::NotValidForNameContext { expected, presented }.into());
             }
         }

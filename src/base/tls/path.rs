@@ -49,7 +49,8 @@ impl Peer<'_> {
 
     /// Lists the sequences of intermediates whose names link the leaf to `root`, shortest first.
     fn paths_by_name(&self, root: &[u8]) -> Result<Vec<Vec<&[u8]>>, CertificateError> {
-        let (leaf, root) = (parse(self.leaf)?, parse(root)?);
+        let leaf = parse(self.leaf)?;
+        let root = parse(root)?;
         let parsed: Vec<_> =
             self.intermediates.iter().map(|der| parse(der)).collect::<Result<_, _>>()?;
         let mut partial = VecDeque::from([(Vec::new(), leaf.issuer().as_raw())]);

@@ -46,15 +46,11 @@ pub(crate) enum CipherSuite {
 impl CipherSuite {
     /// Looks up a suite by its IANA name.
     pub(crate) fn from_name(name: &str) -> Option<Self> {
-        let is_named = |suite: &rustls::CipherSuite| {
-            let own = suite.as_str().unwrap_or_default();
-            // etcd also accepts the TLS 1.2 ChaCha20 suites without their hash.
-            own.replace("TLS13_", "TLS_") == name
-                || name.ends_with("WITH_CHACHA20_POLY1305")
-                    && own.strip_suffix("_SHA256") == Some(name)
-        };
-        let supported = provider().cipher_suites.iter().map(|suite| suite.suite()).find(is_named);
-        supported.map(Self::Supported).or(LEGACY_SUITES.contains(&name).then_some(Self::Legacy))
+        let mut supported = provider().cipher_suites.iter().map(|suite| suite.suite());
+        if let Some(suite) = supported.find(|suite| has_name(*suite, name)) {
+            return Some(Self::Supported(suite));
+        }
+        LEGACY_SUITES.contains(&name).then_some(Self::Legacy)
     }
 }
 
@@ -76,12 +72,23 @@ impl Protocol {
                 || self.cipher_suites.contains(&CipherSuite::Supported(suite.suite()))
         });
         let mut versions = Vec::new();
-        versions.extend(self.tls13.then_some(&rustls::version::TLS13));
-        versions.extend(self.tls12.then_some(&rustls::version::TLS12));
+        if self.tls13 {
+            versions.push(&rustls::version::TLS13);
+        }
+        if self.tls12 {
+            versions.push(&rustls::version::TLS12);
+        }
         ServerConfig::builder_with_provider(Arc::new(provider))
             .with_protocol_versions(&versions)
             .map_err(|_| Error::NoCipherSuite)
     }
+}
+
+fn has_name(suite: rustls::CipherSuite, name: &str) -> bool {
+    let own = suite.as_str().unwrap_or_default();
+    // etcd also accepts the TLS 1.2 ChaCha20 suites without their hash.
+    own.replace("TLS13_", "TLS_") == name
+        || name.ends_with("WITH_CHACHA20_POLY1305") && own.strip_suffix("_SHA256") == Some(name)
 }
 
 #[cfg(test)]

@@ -58,7 +58,8 @@ impl<T> Reloading<T> {
     /// are replaced one after the other, and clients must be served in between.
     pub(super) fn last_valid(&self) -> Arc<T> {
         self.current().unwrap_or_else(|error| {
-            let (mut state, error) = (self.lock(), error.to_string());
+            let mut state = self.lock();
+            let error = error.to_string();
             if state.logged.as_ref() != Some(&error) {
                 tracing::warn!(error, "cannot reload TLS file; the previous version stays in use");
                 state.logged = Some(error);

@@ -18,11 +18,13 @@ pub(crate) struct Revoked(HashSet<BigUint>);
 impl Revoked {
     /// Parses one or more lists, in DER or PEM.
     pub(crate) fn parse(file: &PemFile) -> Result<Self, Error> {
-        let der = match file.has_blocks() {
-            true => file.blocks("revocation list", |label| label == "X509 CRL")?.concat(),
-            false => file.bytes.clone(),
+        let der = if file.has_blocks() {
+            file.blocks("revocation list", |label| label == "X509 CRL")?.concat()
+        } else {
+            file.bytes.clone()
         };
-        let (mut rest, mut serials) = (&der[..], HashSet::new());
+        let mut rest = &der[..];
+        let mut serials = HashSet::new();
         loop {
             let (after, list) = x509_parser::parse_x509_crl(rest).map_err(|_| {
                 file.unusable("not a certificate revocation list in DER or PEM form")

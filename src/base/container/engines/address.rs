@@ -92,13 +92,15 @@ impl Container {
         // On the host's network, any process can hold the port.
         let is_vouched = !shares_network && *placement == Placement::Local;
         let basis = if is_vouched { Basis::Vouched } else { Basis::Guessed };
-        for (host, port) in self.published(port).chain(shares_network.then_some((listener, port))) {
+        let mut candidates = Vec::from_iter(self.published(port));
+        if shares_network {
+            candidates.push((listener, port));
+        }
+        for (host, port) in candidates {
             let host = match placement {
                 Placement::Remote(_) if is_loopback(host) => continue,
-                Placement::Remote(engine) if is_wildcard(host) => engine,
-                _ if host == "::" => "::1",
-                _ if is_wildcard(host) => "127.0.0.1",
-                _ => host,
+                Placement::Remote(engine) if is_wildcard(host) => engine.as_str(),
+                _ => wildcard_to_loopback(host),
             };
             return Some(Address { host: host.to_owned(), port, basis });
         }
@@ -125,5 +127,16 @@ impl Container {
             reason,
             hint: hint.to_owned(),
         }
+    }
+}
+
+/// Replaces a wildcard address with the loopback address. Any other host stays.
+fn wildcard_to_loopback(host: &str) -> &str {
+    if host == "::" {
+        "::1"
+    } else if is_wildcard(host) {
+        "127.0.0.1"
+    } else {
+        host
     }
 }

@@ -83,21 +83,19 @@ impl Project {
     ///
     /// The variable decides, or else the directory in which they were started, or else the name in the files.
     pub(in crate::base::container) fn select(&self, containers: &[Container]) -> Vec<Container> {
-        let with = |label: &str, is_wanted: &dyn Fn(&str) -> bool| -> Vec<_> {
-            let has_label =
-                |it: &&Container| it.inspect.compose_label(label).is_some_and(is_wanted);
-            containers.iter().filter(has_label).cloned().collect()
-        };
         // A name that refers to another variable is unknown, but still overrides the files.
         if let Some(name) = self.name.as_ref().filter(|name| !name.contains('$')) {
-            return with("project", &|it| it == name);
+            return with_label(containers, "project", |project| project == name);
         }
         let resolve = |directory: &Path| directory.canonicalize().ok();
         let own = self.file.parent().and_then(resolve);
-        let here = with("project.working_dir", &|it| own.is_some() && resolve(it.as_ref()) == own);
-        let name = self.documents.iter().rev().find_map(|it| it.name.as_deref());
-        let name = name.filter(|_| self.name.is_none());
-        if here.is_empty() { with("project", &|it| Some(it) == name) } else { here }
+        let is_here = |directory: &str| own.is_some() && resolve(directory.as_ref()) == own;
+        let here = with_label(containers, "project.working_dir", is_here);
+        if !here.is_empty() || self.name.is_some() {
+            return here;
+        }
+        let name = self.documents.iter().rev().find_map(|document| document.name.as_deref());
+        with_label(containers, "project", |project| Some(project) == name)
     }
 
     pub(in crate::base::container) fn owns(&self, container: &Container) -> bool {
@@ -112,6 +110,17 @@ impl Project {
     pub(in crate::base::container) fn may_define(&self, service: &str) -> bool {
         self.defines(service) || self.documents.iter().any(|it| it.include.is_some())
     }
+}
+
+/// Returns the containers that have a wanted value in a label of Compose.
+fn with_label(
+    containers: &[Container],
+    label: &str,
+    is_wanted: impl Fn(&str) -> bool,
+) -> Vec<Container> {
+    let has_label =
+        |container: &&Container| container.inspect.compose_label(label).is_some_and(&is_wanted);
+    containers.iter().filter(has_label).cloned().collect()
 }
 
 fn value_in_env_file(file: &Path, variable: &str) -> Option<String> {

@@ -141,8 +141,10 @@ impl Container {
     pub(crate) fn read_text(&self, path: &Path, max_bytes: u64) -> Option<String> {
         let mut archive = tar::Archive::new(self.copy(path).spool(false).ok()?);
         let entry = archive.entries().ok()?.next()?.ok()?;
-        let is_usable = entry.header().entry_type().is_file() && entry.size() <= max_bytes;
-        io::read_to_string(entry.take(max_bytes)).ok().filter(|_| is_usable)
+        if !entry.header().entry_type().is_file() || entry.size() > max_bytes {
+            return None;
+        }
+        io::read_to_string(entry.take(max_bytes)).ok()
     }
 
     /// Returns whether the engine's paths are known to be paths of this machine.

@@ -45,7 +45,8 @@ enum Event {
 
 impl Forward {
     pub(in crate::base::container) fn start(pod: &Pod, port: u16) -> Result<Self, Error> {
-        let (name, port) = (format!("pod/{}", pod.name), format!(":{port}"));
+        let name = format!("pod/{}", pod.name);
+        let port = format!(":{port}");
         let call = pod.call(&["port-forward", &name, &port, "--address", "127.0.0.1"]);
         let (sender, events) = mpsc::channel();
         let own_call = call.clone();

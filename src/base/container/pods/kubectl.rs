@@ -32,7 +32,10 @@ impl Pod {
     pub(in crate::base::container) fn find(&self, deployment: Option<&str>) -> Result<Self, Error> {
         let found = self.read();
         let has_ended = found.as_ref().map_or_else(Error::is_not_found, Self::has_ended);
-        let Some(deployment) = deployment.filter(|_| has_ended) else { return found };
+        if !has_ended {
+            return found;
+        }
+        let Some(deployment) = deployment else { return found };
         let mut pods = self.replicas(deployment)?;
         match pods.len() {
             0 => found,

@@ -66,11 +66,13 @@ impl Manifest {
 
     /// Returns a field that a variable can refer to, such as `status.podIP`.
     pub(crate) fn field(&self, path: &str) -> Option<&str> {
+        // The kubelet adds the name of its node to that of a static Pod.
+        if !self.is_live() {
+            return None;
+        }
         let Self { metadata, spec, status } = self;
         let (path, key) = path.trim_end_matches("']").split_once("['").unwrap_or((path, ""));
         let value = match path {
-            // The kubelet adds the name of its node to that of a static Pod.
-            _ if !self.is_live() => None,
             "metadata.name" => metadata.name.as_ref(),
             "metadata.namespace" => metadata.namespace.as_ref(),
             "metadata.uid" => metadata.uid.as_ref(),

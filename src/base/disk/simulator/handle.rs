@@ -42,7 +42,8 @@ impl SimulatedFile {
     }
 
     fn duplicate(&self, path: &Path, write: bool) -> Self {
-        let (simulator, lock) = (self.simulator.clone(), self.lock.clone());
+        let simulator = self.simulator.clone();
+        let lock = self.lock.clone();
         Self { path: path.to_owned(), simulator, node: self.node, write, lock }
     }
 

@@ -126,7 +126,9 @@ fn a_failed_sync_drops_what_it_did_not_write() {
         assert_eq!(content(&simulator, "f").unwrap(), [b'a'; SECTOR], "still readable");
         file.sync_data().expect("the next sync succeeds");
         let after = content(&simulator.after_power_loss(), "f").unwrap();
-        lost += usize::from(after != [b'a'; SECTOR]);
+        if after != [b'a'; SECTOR] {
+            lost += 1;
+        }
         file.write_at(&[b'a'; SECTOR], 0).unwrap();
         file.sync_data().unwrap();
         assert_eq!(content(&simulator.after_power_loss(), "f").unwrap(), [b'a'; SECTOR]);
