@@ -125,7 +125,10 @@ impl ClusterPin {
     /// Returns why calls do not use `endpoint`, unless it has ever been in the client's cluster.
     pub(super) fn stray(&self, endpoint: &str, cluster_id: Option<u64>) -> Option<String> {
         let state = self.state();
-        state.exclusion(endpoint, cluster_id).filter(|_| !state.members.contains(endpoint))?.doubt()
+        if state.members.contains(endpoint) {
+            return None;
+        }
+        state.exclusion(endpoint, cluster_id)?.doubt()
     }
 
     pub(in crate::client) fn needs_vote(&self, scope: Scope) -> bool {
@@ -135,7 +138,8 @@ impl ClusterPin {
 
     pub(super) fn finish_vote(&self, candidates: &[Candidate]) {
         let mut state = self.state();
-        (state.voted_at, state.only_checked) = (Some(Instant::now()), None);
+        state.voted_at = Some(Instant::now());
+        state.only_checked = None;
         for split in candidates.iter().filter(|each| matches!(each.standing, Standing::Split)) {
             state.members.remove(&split.endpoint);
         }
@@ -151,7 +155,8 @@ impl ClusterPin {
             });
         }
         let mut state = self.state();
-        (state.voted_at, state.only_checked) = (Some(Instant::now()), Some(endpoint.to_owned()));
+        state.voted_at = Some(Instant::now());
+        state.only_checked = Some(endpoint.to_owned());
     }
 
     /// Holds the vote, unless that has been done. If no endpoint responds, the call that follows
@@ -260,7 +265,8 @@ impl ClusterPin {
         // A member that is only slow is still needed for failover.
         let hint = (is_down && is_listed)
             .then_some("if that is normal on this machine, leave it out of --endpoints");
-        let (endpoint, seconds) = (&slow.endpoint, waited.as_secs_f64());
+        let endpoint = &slow.endpoint;
+        let seconds = waited.as_secs_f64();
         let warning =
             Diagnostic::new(format!("waited {seconds:.1} s for {endpoint}, which {problem}"))
                 .hints(hint);
@@ -271,7 +277,7 @@ impl ClusterPin {
         let mut state = self.state();
         let is_due = !state.is_muted && state.warnings.insert(subject);
         drop(state);
-        if let (Policy::Strict(warn), true) = (&self.policy, is_due) {
+        if is_due && let Policy::Strict(warn) = &self.policy {
             warn(warning);
         }
     }
@@ -280,10 +286,14 @@ impl ClusterPin {
 impl State {
     /// Returns the endpoint with its standing, if it is outside the client's cluster.
     fn exclusion(&self, endpoint: &str, cluster_id: Option<u64>) -> Option<Candidate> {
-        let standing = match cluster_id.zip(self.cluster_id) {
-            Some((id, pinned)) if id != pinned => Standing::Foreign(id),
-            _ if self.split.contains(endpoint) => Standing::Split,
-            _ => return None,
+        let standing = if let Some((id, pinned)) = cluster_id.zip(self.cluster_id)
+            && id != pinned
+        {
+            Standing::Foreign(id)
+        } else if self.split.contains(endpoint) {
+            Standing::Split
+        } else {
+            return None;
         };
         Some(Candidate { endpoint: endpoint.to_owned(), standing, view: Default::default() })
     }
@@ -292,6 +302,7 @@ impl State {
 impl Client {
     /// Returns why balanced calls will not use an endpoint that reported `cluster_id`.
     pub(crate) fn stray_reason(&self, endpoint: &str, cluster_id: Option<u64>) -> Option<String> {
-        self.core.pin.stray(endpoint, cluster_id).filter(|_| self.endpoints().len() > 1)
+        let reason = self.core.pin.stray(endpoint, cluster_id)?;
+        (self.endpoints().len() > 1).then_some(reason)
     }
 }

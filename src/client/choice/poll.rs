@@ -112,7 +112,10 @@ pub(super) async fn vet(client: &Client, purpose: Purpose) -> Result<Vec<Candida
         Purpose::Calls(..) if previous.is_some() => {
             mark_foreign_by(&mut candidates, previous, |each| pin.was_member(&each.endpoint))?
         }
-        _ => mark_foreign(&mut candidates, previous.or(first.filter(|_| pin.is_lenient())))?,
+        _ => {
+            let preferred = if pin.is_lenient() { previous.or(first) } else { previous };
+            mark_foreign(&mut candidates, preferred)?
+        }
     };
     // The next step may log in, and must not do that in another cluster.
     pin.record(&client.core, cluster, &candidates);
@@ -187,10 +190,12 @@ async fn view_of(endpoint: Client, purpose: Purpose, expects_login: bool) -> Res
 }
 
 fn next_wait(candidates: &[Candidate], pace: Pace, previous: Option<u64>) -> Duration {
+    if pace == Pace::Thorough {
+        return THOROUGH_WAIT;
+    }
     let silent = candidates.iter().filter(|each| matches!(each.standing, Standing::Silent)).count();
     let margin = cluster_majority(candidates, previous).map_or(0, |cluster| cluster.margin);
     match silent.cmp(&margin) {
-        _ if pace == Pace::Thorough => THOROUGH_WAIT,
         Ordering::Less => GRACE,
         Ordering::Equal => TIE_WAIT,
         Ordering::Greater => OUTVOTE_WAIT,

@@ -139,11 +139,15 @@ pub(in crate::client) async fn ask_leader(stub: Stub) -> Result<LeaderReply, ton
         Ok(reply) => LeaderReply::Leader(reply.get_ref().leader),
         Err(status) => {
             let error = stub.error(&status);
-            match error.server_message().map(without_auth_prefix) {
-                Some(rpc_errors::NO_LEADER) => LeaderReply::Leader(0),
-                Some(rpc_errors::INVALID_TOKEN) => LeaderReply::BadToken,
-                _ if is_auth_rejection(&error) || is_final(&error) => LeaderReply::Hidden,
-                _ => return Err(status),
+            let message = error.server_message().map(without_auth_prefix);
+            if message == Some(rpc_errors::NO_LEADER) {
+                LeaderReply::Leader(0)
+            } else if message == Some(rpc_errors::INVALID_TOKEN) {
+                LeaderReply::BadToken
+            } else if is_auth_rejection(&error) || is_final(&error) {
+                LeaderReply::Hidden
+            } else {
+                return Err(status);
             }
         }
     };

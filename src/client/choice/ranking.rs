@@ -101,8 +101,11 @@ pub(in crate::client) fn majority<T: Copy + Eq>(
     }
     votes.sort_by_key(|(value, count)| (Reverse(*count), Some(*value) != preferred));
     let (value, count) = *votes.first()?;
-    let margin = count - votes.get(1).map_or(0, |(_, count)| *count);
-    Some(Majority { value, margin: margin.max(usize::from(Some(value) == preferred)) })
+    let mut margin = count - votes.get(1).map_or(0, |(_, count)| *count);
+    if margin == 0 && Some(value) == preferred {
+        margin = 1;
+    }
+    Some(Majority { value, margin })
 }
 
 pub(super) fn cluster_majority(
@@ -147,7 +150,8 @@ pub(super) fn mark_foreign_by(
 /// Sorts from most to least trusted. Current members keep the user's order, before any proxy.
 pub(super) fn sort(candidates: &mut [Candidate]) {
     candidates.sort_by_key(|each| match each.standing {
-        Standing::Current => (0, Reverse(i64::from(!each.view.is_proxy))),
+        Standing::Current if !each.view.is_proxy => (0, Reverse(1)),
+        Standing::Current => (0, Reverse(0)),
         // Without proof, the member with the newest data loses the least.
         Standing::Unchecked
         | Standing::Unconfirmed(_)

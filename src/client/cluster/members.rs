@@ -227,13 +227,13 @@ impl Topology {
     ) -> Result<Vec<(Member, Location)>, Error> {
         let vetted = client.vet_endpoints().await?;
         let seeds = join_all(vetted.iter().map(async |each| {
-            let status = match &each.standing {
-                Standing::Unreachable(error) => Err(error.clone()),
+            let status = if let Standing::Unreachable(error) = &each.standing {
+                Err(error.clone())
+            } else if client.service_at(&each.endpoint).is_some() {
                 // A stopped container may be a removed member. `locate` waits for the listed ones.
-                _ if client.service_at(&each.endpoint).is_some() => {
-                    identify(&client.at(&each.endpoint).wait_for_ready(false)).await
-                }
-                _ => identify(&client.at(&each.endpoint)).await,
+                identify(&client.at(&each.endpoint).wait_for_ready(false)).await
+            } else {
+                identify(&client.at(&each.endpoint)).await
             };
             (each.endpoint.clone(), status)
         }));
@@ -385,9 +385,10 @@ impl Topology {
         if let Some(&seed) = seeds.iter().find(|(url, _)| self.is_exclusive(client, urls, url)) {
             return vec![seed.clone()];
         }
-        let mut tried = match seeds.is_empty() {
-            true => self.probe(client, &urls.own).await,
-            false => self.probe(&client.within(OPTIONAL_PROBE_TIMEOUT), &urls.own).await,
+        let mut tried = if seeds.is_empty() {
+            self.probe(client, &urls.own).await
+        } else {
+            self.probe(&client.within(OPTIONAL_PROBE_TIMEOUT), &urls.own).await
         };
         tried.extend(seeds.into_iter().cloned());
         if !tried.iter().any(|probe| self.reaches(probe, member)) {
@@ -420,10 +421,13 @@ impl Topology {
     async fn probe(&self, client: &Client, urls: &[String]) -> Vec<Probe> {
         join_all(urls.iter().map(async |url| {
             // If this address already timed out as a client endpoint, reuse that error.
-            let status = match self.seeds.iter().find(|(seed, _)| same_address(seed, url)) {
-                Some((_, timed_out @ Err(Error::Deadline { .. }))) => timed_out.clone(),
-                _ if self.ids_only => identify(&client.at(url)).await,
-                _ => client.at(url).status().await,
+            let earlier = self.seeds.iter().find(|(seed, _)| same_address(seed, url));
+            let status = if let Some((_, timed_out @ Err(Error::Deadline { .. }))) = earlier {
+                timed_out.clone()
+            } else if self.ids_only {
+                identify(&client.at(url)).await
+            } else {
+                client.at(url).status().await
             };
             (url.clone(), status)
         }))

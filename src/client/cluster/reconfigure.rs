@@ -65,11 +65,15 @@ async fn leader_endpoint(client: &Client) -> Option<String> {
 /// Returns whether a retry may succeed. For example, etcd returns "unhealthy cluster" only until
 /// its members have been connected for five seconds.
 pub(crate) fn is_temporary(error: &Error) -> bool {
-    let rejections = [errors::UNHEALTHY, errors::NO_LEADER, errors::LEARNER_NOT_READY];
-    let is_rejection = |cause: &Cause| matches!(cause, Cause::Status(status) if rejections.iter().any(|it| status.message.contains(it)));
-    error.failures().iter().any(|failure| is_rejection(&failure.cause))
+    error.failures().iter().any(|failure| is_temporary_rejection(&failure.cause))
         || is_unanswered(error)
         || matches!(error, Error::Deadline { .. })
+}
+
+fn is_temporary_rejection(cause: &Cause) -> bool {
+    let Cause::Status(status) = cause else { return false };
+    let rejections = [errors::UNHEALTHY, errors::NO_LEADER, errors::LEARNER_NOT_READY];
+    rejections.iter().any(|text| status.message.contains(text))
 }
 
 fn is_unanswered(error: &Error) -> bool {

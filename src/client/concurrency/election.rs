@@ -62,7 +62,9 @@ impl Election {
 
     async fn wait(&mut self, value: &[u8]) -> Result<ResponseHeader, RecipeError> {
         let value = Bytes::copy_from_slice(value);
-        (self.entered, self.is_held, self.revision) = (true, false, 0);
+        self.entered = true;
+        self.is_held = false;
+        self.revision = 0;
         let entered = self.session.enter(&self.key, &value, None).await?;
         self.revision = entered.revision;
         if entered.existing.is_some_and(|own| own.value != value) {
@@ -85,7 +87,8 @@ impl Election {
                 // If `revision` is 0, an interrupted campaign may have created the key. Keep
                 // `entered` in that case, so that `resign` deletes the key.
                 self.entered &= self.revision == 0;
-                (self.is_held, self.revision) = (false, 0);
+                self.is_held = false;
+                self.revision = 0;
                 Err(RecipeError::NotLeader)
             }
         }
@@ -116,7 +119,8 @@ impl Election {
         } else {
             self.if_ours(DeleteRangeRequest::new(&self.key).into()).await?;
         }
-        (self.entered, self.revision) = (false, 0);
+        self.entered = false;
+        self.revision = 0;
         Ok(())
     }
 

@@ -314,7 +314,8 @@ impl Task {
 
     async fn step(&mut self) -> Step {
         let Some((next, _)) = self.times.first().copied() else {
-            (self.stream, self.opening) = (None, None);
+            self.stream = None;
+            self.opening = None;
             return Step::Command(self.commands.recv().await);
         };
         if let Some(stream) = &mut self.stream {
@@ -459,7 +460,8 @@ impl Task {
         {
             core.set_renewal_rejection(None);
         }
-        (self.breaks, self.logins) = (0, 0);
+        self.breaks = 0;
+        self.logins = 0;
         let id = answer.id;
         if let Some(count) = self.abandoned.remove(&id) {
             if count > 1 {

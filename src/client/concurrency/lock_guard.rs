@@ -145,7 +145,9 @@ async fn own_key(
     entered: oneshot::Sender<Result<Entered, RecipeError>>,
     on_unlocked: oneshot::Receiver<()>,
 ) {
-    let (value, first, mut may_apply_late) = (Bytes::new(), Some(first_created(&prefix)), false);
+    let value = Bytes::new();
+    let first = Some(first_created(&prefix));
+    let mut may_apply_late = false;
     let result = tokio::select! {
         result = session.enter_noting_doubt(&key, &value, first, &mut may_apply_late) => result,
         _ = session.gone() => Err(RecipeError::SessionExpired),

@@ -110,7 +110,9 @@ impl Mutex {
     }
 
     async fn enter(&mut self) -> Result<(bool, ResponseHeader), RecipeError> {
-        (self.entered, self.is_held, self.revision) = (true, false, 0);
+        self.entered = true;
+        self.is_held = false;
+        self.revision = 0;
         let first = Some(first_created(&self.prefix));
         let entered = self.session.enter(&self.key, &Bytes::new(), first).await?;
         self.revision = entered.revision;

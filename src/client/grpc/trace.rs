@@ -25,10 +25,11 @@ pub(super) struct AttemptTrace {
 impl AttemptTrace {
     /// Returns `None` unless a subscriber wants the event. The box keeps a call's future small.
     pub(super) fn start(stub: &Stub, method: &dyn Fn() -> Method) -> Option<Box<Self>> {
-        tracing::enabled!(Level::DEBUG).then(|| {
-            let (method, stub) = (method(), stub.clone());
-            Box::new(Self { method, stub, started: Instant::now(), result: None })
-        })
+        if !tracing::enabled!(Level::DEBUG) {
+            return None;
+        }
+        let method = method();
+        Some(Box::new(Self { method, stub: stub.clone(), started: Instant::now(), result: None }))
     }
 
     pub(super) fn set_result(&mut self, error: Option<&tonic::Status>) {

@@ -56,7 +56,10 @@ impl Client {
         // etcd sorts by any `sort_target` other than the key, even if `sort_order` is unset.
         let by_key = request.sort_target == i32::from(SortTarget::Key)
             && request.sort_order != i32::from(SortOrder::Descend);
-        by_key.then(|| Pages {
+        if !by_key {
+            return None;
+        }
+        Some(Pages {
             client: self.clone(),
             left: (request.limit > 0).then_some(request.limit),
             fixed: size.filter(|size| *size > 0),
@@ -118,7 +121,10 @@ impl Pages {
         }
         let taken = i64::try_from(page.kvs.len()).unwrap_or(i64::MAX);
         self.left = self.left.map(|left| left - taken);
-        if let (true, Some(last)) = (page.more && self.left != Some(0), page.kvs.last()) {
+        if page.more
+            && self.left != Some(0)
+            && let Some(last) = page.kvs.last()
+        {
             let bytes = page.encoded_len().max(1);
             let fit = taken.saturating_mul(PAGE_BYTES as i64) / i64::try_from(bytes).unwrap_or(1);
             self.size = fit.clamp(1, LARGEST_PAGE);
@@ -144,7 +150,8 @@ impl Pages {
 
     fn fetch_ahead(&mut self, rest: Rest) {
         let (mut sender, receiver) = oneshot::channel();
-        let (client, limit) = (self.client.clone(), self.page().limit);
+        let client = self.client.clone();
+        let limit = self.page().limit;
         self.client.core.balancer.shared.tasks.spawn(async move {
             let page = tokio::select! {
                 page = rest.take(&client, limit) => page,
@@ -169,15 +176,17 @@ struct Rest {
 impl Rest {
     /// Returns the next page, as if one request with `limit` had covered the whole remaining range.
     async fn take(mut self, client: &Client, limit: i64) -> Result<(RangeResponse, Self), Error> {
-        let (length, read) = (usize::try_from(limit).unwrap_or(usize::MAX), &mut self.read);
+        let length = usize::try_from(limit).unwrap_or(usize::MAX);
+        let read = &mut self.read;
         // Read until the page is full and it is known whether another key follows.
-        while read.kvs.len() + usize::from(read.more) <= length
+        while (read.kvs.len() < length || read.kvs.len() == length && !read.more)
             && let Some(request) = self.cursor.request(limit)
         {
             let mut reply = client.range(request).await?;
             self.cursor.advance(&reply);
             read.kvs.append(&mut reply.kvs);
-            (read.header, read.more) = (reply.header, reply.more);
+            read.header = reply.header;
+            read.more = reply.more;
         }
         let kvs: Vec<_> = read.kvs.drain(..length.min(read.kvs.len())).collect();
         let more = read.more || !read.kvs.is_empty();

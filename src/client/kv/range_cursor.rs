@@ -40,8 +40,10 @@ impl RangeCursor {
 
     /// Returns the next request, or `None` at the end. The first request covers the whole range.
     pub(crate) fn request(&self, limit: i64) -> Option<RangeRequest> {
-        let range_end = self.window_end.clone();
-        (!self.is_done).then(|| RangeRequest { limit, range_end, ..self.rest.clone() })
+        if self.is_done {
+            return None;
+        }
+        Some(RangeRequest { limit, range_end: self.window_end.clone(), ..self.rest.clone() })
     }
 
     /// Moves past the keys in `reply`. If the original request has no revision, later requests use
@@ -50,8 +52,11 @@ impl RangeCursor {
         if self.rest.revision <= 0 {
             self.rest.revision = reply.header.map_or(0, |header| header.revision);
         }
-        if let (true, Some(first), Some(last)) = (reply.more, reply.kvs.first(), reply.kvs.last()) {
-            (self.rest.key, self.step) = (next_key(&last.key), 0);
+        if reply.more
+            && let (Some(first), Some(last)) = (reply.kvs.first(), reply.kvs.last())
+        {
+            self.rest.key = next_key(&last.key);
+            self.step = 0;
             // Narrow the window only if etcd counted many keys. Counting a few thousand keys costs
             // less than the extra requests needed to widen the window again.
             if reply.count > 4 * reply.kvs.len().max(1000) as i64 {
@@ -76,7 +81,8 @@ impl RangeCursor {
         if !self.is_inside(&end) {
             self.is_done = true;
         } else if end > self.rest.key {
-            (self.rest.key, self.window_end) = (end, self.rest.range_end.clone());
+            self.rest.key = end;
+            self.window_end = self.rest.range_end.clone();
         }
     }
 

@@ -136,7 +136,8 @@ impl Call {
     /// Runs `work`, which receives the call's reply. Returns `None` if the call times out first.
     pub(crate) async fn limit<T>(&self, work: impl Future<Output = T>) -> Option<T> {
         let Some(deadline) = self.deadline else { return Some(work.await) };
-        let (mut work, mut timer) = (pin!(work), pin!(sleep_until(deadline)));
+        let mut work = pin!(work);
+        let mut timer = pin!(sleep_until(deadline));
         poll_fn(|cx| {
             if let Poll::Ready(done) = work.as_mut().poll(cx) {
                 return Poll::Ready(Some(done));

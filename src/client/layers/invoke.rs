@@ -65,7 +65,7 @@ impl Invoke {
             token,
             require_leader: call.require_leader,
             // The server would cut off a reply at the deadline that it is told.
-            deadline: call.deadline.filter(|_| call.max_silence.is_none()),
+            deadline: if call.max_silence.is_some() { None } else { call.deadline },
             max_reply: self.max_reply,
             received: call.max_silence.map(|_| call.received.clone()),
             unary: method.shape == Shape::Unary,

@@ -178,7 +178,8 @@ impl Counts {
         );
         if reached_server && call.method.shape == Shape::Unary {
             let error = failed.error.clone().into_error(&failed.endpoint, Outcome::NotApplied);
-            let (path, number) = (call.method.path, self.reported);
+            let path = call.method.path;
+            let number = self.reported;
             (callback.0)(&Retried { path, number, peer: failed.peer, error: &error });
             self.reported += 1;
         }
@@ -204,10 +205,11 @@ async fn wait(call: &Call, delay: Duration) -> Result<(), Error> {
 /// `endpoints / 2 + 1` failed attempts.
 pub(crate) fn backoff(config: &Config, failures: u32, endpoints: usize) -> Option<Duration> {
     let quorum = u32::try_from(endpoints / 2 + 1).unwrap_or(u32::MAX);
-    failures.is_multiple_of(quorum).then(|| {
-        let jitter = config.jitter * (2.0 * fastrand::f64() - 1.0);
-        config.backoff.mul_f64((1.0 + jitter).max(0.0))
-    })
+    if !failures.is_multiple_of(quorum) {
+        return None;
+    }
+    let jitter = config.jitter * (2.0 * fastrand::f64() - 1.0);
+    Some(config.backoff.mul_f64((1.0 + jitter).max(0.0)))
 }
 
 /// Returns whether the server ended the attempt only because the call's own deadline passed.

@@ -72,8 +72,10 @@ pub(crate) fn decide(method: Method, error: &AttemptError, facts: CallFacts) -> 
 
 /// Returns whether the failed attempt was applied.
 pub(crate) fn outcome(method: Method, error: &AttemptError, asked_for_leader: bool) -> Outcome {
+    if !method.writes {
+        return Outcome::NotApplied;
+    }
     match error {
-        _ if !method.writes => Outcome::NotApplied,
         AttemptError::Broken(broken) if broken.unprocessed => Outcome::NotApplied,
         AttemptError::Excluded(_) | AttemptError::ClusterTooOld { .. } => Outcome::NotApplied,
         AttemptError::Broken(_) | AttemptError::Unresponsive(_) => Outcome::Unknown,

@@ -80,10 +80,14 @@ enum Verdict {
 
 /// All versions are minor versions. A new cluster reports no version, and then 3.0.
 fn judge(needed: u64, server: u64, cluster: Option<u64>) -> Verdict {
+    if server < needed {
+        return Verdict::OldServer;
+    }
+    // Members differ by at most one minor version.
+    if server > needed {
+        return Verdict::Safe;
+    }
     match cluster {
-        _ if server < needed => Verdict::OldServer,
-        // Members differ by at most one minor version.
-        _ if server > needed => Verdict::Safe,
         Some(cluster) if cluster >= needed => Verdict::Safe,
         None | Some(0) => Verdict::Undecided,
         Some(_) => Verdict::Mixed,
@@ -91,7 +95,8 @@ fn judge(needed: u64, server: u64, cluster: Option<u64>) -> Verdict {
 }
 
 async fn check(core: &Arc<Core>, request: &Routed, min: MinCluster) -> Result<(), AttemptError> {
-    let (method, needed) = (request.call.method, min.minor());
+    let method = request.call.method;
+    let needed = min.minor();
     // The call needs some of its time for itself.
     let share = request.call.deadline.map_or(Duration::MAX, |at| (at - Instant::now()) / 2);
     let give_up = Instant::now() + DECISION_WAIT.min(share);
@@ -150,7 +155,8 @@ async fn ask_over_grpc(
         Err(error) => return Err(unsent(error)),
     }
     let validate = move |stub: Stub| {
-        let (action, version) = (DowngradeAction::Validate.into(), format!("3.{}", needed - 2));
+        let action = DowngradeAction::Validate.into();
+        let version = format!("3.{}", needed - 2);
         DowngradeRequest::invoke(&stub, DowngradeRequest { action, version })
     };
     match probe(core, request, validate).await {

@@ -83,12 +83,13 @@ impl Client {
             Some(deadline) => timeout_at(deadline, page).await,
             None => Ok(page.await),
         };
-        let timed_out = || match has_begun.load(Ordering::Relaxed) {
-            true => Cause::Protocol(format!(
-                "{path} response is incomplete after {:.1?}",
-                started.elapsed()
-            )),
-            false => Cause::Silent(started.elapsed()),
+        let timed_out = || {
+            let waited = started.elapsed();
+            if has_begun.load(Ordering::Relaxed) {
+                Cause::Protocol(format!("{path} response is incomplete after {waited:.1?}"))
+            } else {
+                Cause::Silent(waited)
+            }
         };
         page.unwrap_or_else(|_| Err(timed_out())).map_err(|cause| {
             Error::Unreachable(vec![Failure { endpoint: channel.endpoint.text.clone(), cause }])

@@ -90,7 +90,8 @@ mod tests {
 
     /// Returns the most calls in flight, if a call takes `millis` of its item and of that number.
     async fn most_in_flight(pipeline: Pipeline, millis: fn(u64, u64) -> u64) -> u64 {
-        let (in_flight, most) = (&Cell::new(0), &Cell::new(0));
+        let in_flight = &Cell::new(0);
+        let most = &Cell::new(0);
         let call = |item: u64| async move {
             in_flight.update(|count| count + 1);
             most.update(|most| most.max(in_flight.get()));

@@ -97,14 +97,12 @@ pub(in crate::client) fn write_outcome(
             known.outcome
         };
     }
-    match bare(message) {
-        text if REJECTED_EARLY.contains(&text) => Outcome::NotApplied,
-        // The server checks its size limit before it decodes the request.
-        text if text.starts_with(MESSAGE_TOO_LARGE) => Outcome::NotApplied,
-        // An old server does not have the method.
-        _ if code == Code::Unimplemented => Outcome::NotApplied,
-        _ => Outcome::Unknown,
-    }
+    let text = bare(message);
+    // The server checks its size limit before it decodes the request.
+    let is_rejected_early = REJECTED_EARLY.contains(&text) || text.starts_with(MESSAGE_TOO_LARGE);
+    // An old server does not have the method.
+    let is_unimplemented = code == Code::Unimplemented;
+    if is_rejected_early || is_unimplemented { Outcome::NotApplied } else { Outcome::Unknown }
 }
 
 /// Messages that prove a write was not applied, in addition to those in clientv3's table.

@@ -111,7 +111,8 @@ impl<M: Message + Default> Messages<M> {
     /// Fails if the server returns an error, the connection is lost or the deadline passes. Later
     /// calls return `None`.
     pub async fn next(&mut self) -> Result<Option<M>, Error> {
-        let (call, stall) = (self.call.clone(), self.stall);
+        let call = self.call.clone();
+        let stall = self.stall;
         let received = call.limit(self.receive());
         let result = match stall {
             Some(time) => timeout(time, received).await.ok().flatten(),

@@ -225,7 +225,8 @@ impl Balancer {
             route.avoid.iter().for_each(|avoid| avoid.store(false, Ordering::Relaxed));
             return Step::Wait(Some(now));
         }
-        let (mut soonest, mut connecting) = (None::<Instant>, false);
+        let mut soonest = None::<Instant>;
+        let mut connecting = false;
         for (at, channel, view) in views {
             match view {
                 // `try_pick` has just started this dial.
@@ -244,17 +245,16 @@ impl Balancer {
                 View::New | View::Ready(_) | View::Suspect(_) => {}
             }
         }
-        let suspect = views.iter().find_map(|(_, channel, view)| match view {
-            View::Suspect(conn) => Some(Step::Take((*channel).clone(), conn.clone())),
-            _ => None,
-        });
-        match (route.wait, connecting) {
-            (_, true) => Step::Wait(soonest),
-            // A connection that has stopped responding may recover, so try it instead of failing.
-            _ if suspect.is_some() => suspect.unwrap_or(Step::Fail),
-            (false, false) => Step::Fail,
-            (true, false) => Step::Wait(soonest),
+        if connecting {
+            return Step::Wait(soonest);
         }
+        // A connection that has stopped responding may recover, so try it instead of failing.
+        for (_, channel, view) in views {
+            if let View::Suspect(conn) = view {
+                return Step::Take((*channel).clone(), conn.clone());
+            }
+        }
+        if route.wait { Step::Wait(soonest) } else { Step::Fail }
     }
 }
 

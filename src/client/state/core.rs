@@ -92,10 +92,8 @@ impl Core {
             routes,
             expected_members,
         } = builder;
-        let pin = match checks_members {
-            true => pin.unwrap_or_else(ClusterPin::logging),
-            false => Arc::default(),
-        };
+        let pin =
+            if checks_members { pin.unwrap_or_else(ClusterPin::logging) } else { Arc::default() };
         let texts = config.endpoints.iter().map(|text| text.trim()).filter(|text| !text.is_empty());
         let mut endpoints: Vec<Endpoint> = Vec::new();
         for text in texts {
@@ -184,7 +182,8 @@ impl Core {
         message: R,
         token: TokenChoice,
     ) -> Result<(R::Reply, Arc<Channel>), Error> {
-        let (size, limit) = (message.encoded_len(), self.config.max_request);
+        let size = message.encoded_len();
+        let limit = self.config.max_request;
         if size > limit {
             return Err(Error::RequestTooLarge { size, limit });
         }
@@ -243,7 +242,9 @@ impl Core {
         let route = self.balancer.route(options.endpoint.as_ref(), method.learner, wait);
         let mut call = Call::new(method, route, require_leader, started, deadline);
         call.is_part_of_vote = options.is_part_of_vote;
-        call.max_silence = options.max_silence.filter(|_| method.reads_keys());
+        if method.reads_keys() {
+            call.max_silence = options.max_silence;
+        }
         Arc::new(call)
     }
 
@@ -292,7 +293,8 @@ impl Core {
     fn recheck_learners(self: &Arc<Self>) {
         for channel in self.balancer.channels().iter().filter(|channel| channel.learner_check_due())
         {
-            let (core, channel) = (Arc::downgrade(self), channel.clone());
+            let core = Arc::downgrade(self);
+            let channel = channel.clone();
             self.balancer.shared.tasks.spawn(async move {
                 let Some(core) = core.upgrade() else { return };
                 let options = Options { endpoint: Some(channel.clone()), ..Options::default() };

@@ -100,7 +100,11 @@ impl Login {
 
     /// Returns the token, if only a rejection may replace it.
     pub(in crate::client) fn kept(&self) -> Option<Token> {
-        self.keeps_token.load(Relaxed).then(|| self.held()).filter(|it| it.value.is_some())
+        if !self.keeps_token.load(Relaxed) {
+            return None;
+        }
+        let token = self.held();
+        token.value.is_some().then_some(token)
     }
 
     fn held(&self) -> Token {
@@ -226,7 +230,10 @@ async fn send_login(
 impl Client {
     /// Returns the token of the client's password login, if it has logged in.
     pub(crate) fn login_token(&self) -> Option<String> {
-        let token = self.core.login.held().value.filter(|_| self.core.login.can_log_in())?;
+        if !self.core.login.can_log_in() {
+            return None;
+        }
+        let token = self.core.login.held().value?;
         token.to_str().ok().map(str::to_owned)
     }
 

@@ -265,7 +265,8 @@ impl Channel {
                 let same = Arc::downgrade(&conn);
                 let mut health_changes = conn.health_changes();
                 let mut check = pin!(check(&self, conn, guess, &shared));
-                let (mut run, mut is_checked) = (pin!(driver.run()), false);
+                let mut run = pin!(driver.run());
+                let mut is_checked = false;
                 let (mut cause, spoke) = loop {
                     tokio::select! {
                         biased;
@@ -353,7 +354,9 @@ impl Channel {
 
     /// Records a failed dial and schedules the next one.
     fn failed(&self, cause: Cause, failures: u32) {
-        if let Some(route) = self.shared.route(&self.endpoint).filter(|_| !cause.is_tls_failure()) {
+        if !cause.is_tls_failure()
+            && let Some(route) = self.shared.route(&self.endpoint)
+        {
             route.discard_forward();
         }
         self.failed_dials.fetch_add(1, Ordering::Release);

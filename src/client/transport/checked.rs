@@ -38,22 +38,15 @@ pub(super) async fn check(
 ) -> Result<Checked, Cause> {
     let Some(guess) = guess else { return Ok(Checked(conn)) };
     let stub = Stub::anonymous(channel.clone(), conn.clone());
-    let compare = async |found: Identity| {
-        let guess = guess.clone();
-        let verdict = run_on_thread(move || guess.check(&found)).await;
-        verdict
-            .map_err(|it| Cause::Socket(it.to_string()))?
-            .map_err(|it| Cause::OtherMember(it.to_string()))
-    };
     let is_unconfirmed = async {
         if let Some(found) = ask_entry(&stub).await? {
-            return Ok(!compare(found).await?);
+            return Ok(!confirms(found, &guess).await?);
         }
         // A learner, or a member that requires a login, tells at most its IDs.
         let view = ask_view(stub.clone()).await.map_err(|status| stub.error(&status).cause())?;
         let member_id = Some(view.member_id).filter(|id| *id != 0);
         let ids = Identity { member_id, cluster_id: view.cluster_id, ..Identity::default() };
-        if compare(ids).await? {
+        if confirms(ids, &guess).await? {
             return Ok(false);
         }
         // Nothing contradicts the guess, so the first call would send these credentials anyway.
@@ -62,7 +55,7 @@ pub(super) async fn check(
             return Ok(view.cluster_id.is_some() && !view.requires_login);
         };
         match ask_entry(&Stub { token, ..stub.clone() }).await? {
-            Some(found) => Ok(!compare(found).await?),
+            Some(found) => Ok(!confirms(found, &guess).await?),
             None => Ok::<_, Cause>(true),
         }
     };
@@ -71,6 +64,14 @@ pub(super) async fn check(
         guess.accept_unconfirmed().map_err(Cause::OtherMember)?;
     }
     Ok(Checked(conn))
+}
+
+/// Returns whether `found` proves the guess. Fails if it contradicts the guess.
+async fn confirms(found: Identity, guess: &Guess) -> Result<bool, Cause> {
+    let guess = guess.clone();
+    let verdict = run_on_thread(move || guess.check(&found)).await;
+    let verdict = verdict.map_err(|error| Cause::Socket(error.to_string()))?;
+    verdict.map_err(|error| Cause::OtherMember(error.to_string()))
 }
 
 /// Returns the entry that the member has for itself, or `None` if it does not tell.

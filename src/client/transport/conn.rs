@@ -131,7 +131,8 @@ pub(crate) async fn open(
         end: OnceLock::new(),
         patience: times.patience,
     });
-    let (peer, certificates) = (stream.peer(), stream.server_certificates());
+    let peer = stream.peer();
+    let certificates = stream.server_certificates();
     let stream = MonitoredStream { stream, shared: shared.clone(), has_certificate };
     let (sender, connection) = h2::client::Builder::new()
         .enable_push(false)
@@ -307,16 +308,20 @@ impl Shared {
     }
 
     fn broken(&self, error: &h2::Error) -> Broken {
-        let reset = error.reason().filter(|_| error.is_remote() && error.is_reset());
+        let reset = if error.is_remote() && error.is_reset() { error.reason() } else { None };
         let unprocessed = error.is_remote() && error.is_go_away()
             || reset.is_some_and(|reason| reason == Reason::REFUSED_STREAM);
-        let cause = match (self.end.get(), error.get_io()) {
-            _ if unprocessed => Cause::Unprocessed(error.to_string()),
-            _ if reset.is_some() => Cause::Reset(reset.unwrap_or(Reason::CANCEL).into()),
+        let cause = if unprocessed {
+            Cause::Unprocessed(error.to_string())
+        } else if let Some(reason) = reset {
+            Cause::Reset(reason.into())
+        } else if let Some(cause) = self.end.get() {
             // Prefer a recorded protocol or TLS error, which is more specific than the `h2` error.
-            (Some(cause), _) => cause.clone(),
-            (None, Some(io)) => Cause::Lost(lost_text(io)),
-            (None, None) => Cause::Lost(error.to_string()),
+            cause.clone()
+        } else if let Some(io) = error.get_io() {
+            Cause::Lost(lost_text(io))
+        } else {
+            Cause::Lost(error.to_string())
         };
         Broken { cause, unprocessed }
     }
@@ -333,16 +338,16 @@ fn lost_text(error: &io::Error) -> String {
 
 /// Identifies the server's protocol if its first bytes are not a SETTINGS frame (type 4).
 fn not_settings(first: &[u8]) -> Option<Cause> {
-    match first {
-        [0x15, 3, ..] => Some(Cause::SpeaksTls),
-        [_, _, _, 4, ..] => None,
-        _ if first.len() < 4 => None,
-        _ => {
-            let line = first.split(|c| *c == b'\r' || *c == b'\n').next().unwrap_or_default();
-            let line = line.get(..60).unwrap_or(line);
-            Some(Cause::NotHttp2(String::from_utf8_lossy(line).into_owned()))
-        }
+    if first.starts_with(&[0x15, 3]) {
+        return Some(Cause::SpeaksTls);
     }
+    let frame_type = *first.get(3)?;
+    if frame_type == 4 {
+        return None;
+    }
+    let line = first.split(|c| *c == b'\r' || *c == b'\n').next().unwrap_or_default();
+    let line = line.get(..60).unwrap_or(line);
+    Some(Cause::NotHttp2(String::from_utf8_lossy(line).into_owned()))
 }
 
 pub(crate) struct Driver {
@@ -357,11 +362,11 @@ impl Driver {
         let Self { mut connection, shared, times } = self;
         let mut pings = connection.ping_pong();
         let mut connection = pin!(connection);
-        // Whether a ping is unanswered, and when the last one was sent.
-        let (mut waiting, mut pinged) = (false, None::<Instant>);
+        // When the unanswered ping was sent, if there is one.
+        let mut pinged = None::<Instant>;
         let mut answered = None::<Instant>;
         let cause = loop {
-            let wake = next_check(&shared, &times, waiting.then_some(pinged).flatten());
+            let wake = next_check(&shared, &times, pinged);
             tokio::select! {
                 biased;
                 end = &mut connection => break match end {
@@ -372,22 +377,20 @@ impl Driver {
                         cause => cause,
                     },
                 },
-                _ = pong(&mut pings), if waiting => {
-                    waiting = false;
+                _ = pong(&mut pings), if pinged.is_some() => {
+                    pinged = None;
                     answered = Some(Instant::now());
                 }
-                () = shared.probe.notified(), if !waiting => {
+                () = shared.probe.notified(), if pinged.is_none() => {
                     let quiet = shared.last_read().is_some_and(|at| at.elapsed() >= times.patience);
                     if quiet && answered.is_none_or(|at| at.elapsed() >= MIN_PING_INTERVAL) {
-                        (waiting, pinged) = (ping(&mut pings), Some(Instant::now()));
+                        pinged = ping(&mut pings);
                     }
                 }
                 () = sleep_until(wake), if wake > shared.created => {
-                    match check(&shared, &times, waiting.then_some(pinged).flatten()) {
+                    match check(&shared, &times, pinged) {
                         Check::Fine => {}
-                        Check::Ping => {
-                            (waiting, pinged) = (ping(&mut pings), Some(Instant::now()));
-                        }
+                        Check::Ping => pinged = ping(&mut pings),
                         Check::Suspect => {
                             shared.health.send_replace(Health::Suspect);
                         }
@@ -402,8 +405,10 @@ impl Driver {
     }
 }
 
-fn ping(pings: &mut Option<h2::PingPong>) -> bool {
-    pings.as_mut().is_some_and(|pings| pings.send_ping(Ping::opaque()).is_ok())
+/// Sends a ping, and returns the time. Returns `None` if it cannot be sent.
+fn ping(pings: &mut Option<h2::PingPong>) -> Option<Instant> {
+    pings.as_mut()?.send_ping(Ping::opaque()).ok()?;
+    Some(Instant::now())
 }
 
 async fn pong(pings: &mut Option<h2::PingPong>) {

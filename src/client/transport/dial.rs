@@ -90,7 +90,8 @@ pub(crate) async fn dial(
     dialing: &Dialing,
     on_accept: impl FnOnce(),
 ) -> Result<(Stream, Option<Guess>), Cause> {
-    let (trust, limit) = (&dialing.trust, dialing.times.connect);
+    let trust = &dialing.trust;
+    let limit = dialing.times.connect;
     let by = Instant::now() + limit;
     let (stream, guess) = match dialing.route(endpoint) {
         Some(route) => routed(route.clone(), by, limit).await?,

@@ -64,7 +64,8 @@ impl Proxy {
         let matcher = Matcher::builder().https(escape_login(&self.url)).build_lossy();
         let proxy = matcher.intercept(&Uri::from_static("https://endpoint"));
         let proxy = proxy.ok_or_else(|| invalid("is invalid"))?;
-        let (uri, authorization) = (proxy.uri(), proxy.basic_auth().cloned());
+        let uri = proxy.uri();
+        let authorization = proxy.basic_auth().cloned();
         let default_port = match uri.scheme_str() {
             Some("http") => 80,
             // Accept `https` but use plain TCP. etcdctl does the same, because grpc-go ignores

@@ -95,13 +95,16 @@ impl Trust {
     }
 
     fn build(&self, files: &Files) -> Result<ClientConfig, tls::Error> {
-        let verifier = match &files.ca {
-            _ if self.options.skip_verify => ServerVerifier::Insecure,
-            Some(ca) if self.options.ca_may_be_empty && !ca.has_blocks() => {
-                ServerVerifier::Roots(Roots::default())
+        let verifier = if self.options.skip_verify {
+            ServerVerifier::Insecure
+        } else {
+            match &files.ca {
+                Some(ca) if self.options.ca_may_be_empty && !ca.has_blocks() => {
+                    ServerVerifier::Roots(Roots::default())
+                }
+                Some(ca) => ServerVerifier::Roots(Roots::from_pem(ca)?),
+                None => ServerVerifier::Roots(Roots::system()),
             }
-            Some(ca) => ServerVerifier::Roots(Roots::from_pem(ca)?),
-            None => ServerVerifier::Roots(Roots::system()),
         };
         let builder = ClientConfig::builder_with_provider(Arc::clone(tls::provider()))
             .with_safe_default_protocol_versions()

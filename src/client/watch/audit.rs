@@ -43,7 +43,8 @@ impl Audit {
 
     /// Forgets the history, once no watch follows it.
     pub(super) fn reset(&mut self) {
-        (self.history, self.reading) = (History::default(), None);
+        self.history = History::default();
+        self.reading = None;
         self.due = Instant::now() + INTERVAL;
     }
 

@@ -188,7 +188,8 @@ impl Hub {
             self.audit.cancel_read();
         }
         let Some(first) = self.watches.values().next() else {
-            (self.stream, self.opening) = (None, None);
+            self.stream = None;
+            self.opening = None;
             return Step::Command(self.commands.recv().await);
         };
         if let Some(stream) = &mut self.stream {
@@ -258,7 +259,9 @@ impl Hub {
                     // that the watch missed while parked. The reader would then wrongly conclude
                     // that it is up to date. If this is the only watch, reopen the stream to
                     // discard any such notification.
-                    self.stream.take_if(|_| self.watches.len() == 1);
+                    if self.watches.len() == 1 {
+                        self.stream = None;
+                    }
                 }
             }
             Command::Progress => {
@@ -346,7 +349,8 @@ impl Hub {
         self.used = stream.stub.token.clone();
         self.log_in = false;
         self.stream = Some(self.adapt_to_replay(stream));
-        (self.last_requested_id, self.echoes) = (0, None);
+        self.last_requested_id = 0;
+        self.echoes = None;
         self.progress_order = ProgressOrder::Unknown;
         // The previous stream may have been closed while a create request was unanswered.
         self.creating.clear();
@@ -495,19 +499,22 @@ impl Hub {
         }
         let oldest = reply.watch_id == -1 || self.echoes == Some(false);
         let at = if oldest { Some(0) } else { asked };
-        let id = match at.and_then(|at| self.creating.remove(at)) {
-            Some((_, Some(id))) => id,
-            _ if reply.canceled => return,
-            _ => return self.send_cancel(reply.watch_id),
+        let Some((_, Some(id))) = at.and_then(|at| self.creating.remove(at)) else {
+            if !reply.canceled {
+                self.send_cancel(reply.watch_id);
+            }
+            return;
         };
         if reply.canceled {
             return self.rejected(id, reply);
         }
-        (self.breaks, self.logins) = (0, 0);
+        self.breaks = 0;
+        self.logins = 0;
         let Some(watch) = self.watches.get_mut(&id) else { return };
         watch.track.created(&reply);
         watch.gauge.is_proxied.store(self.echoes == Some(false), Ordering::Relaxed);
-        (watch.at, watch.retried_denial) = (State::Live(reply.watch_id), false);
+        watch.at = State::Live(reply.watch_id);
+        watch.retried_denial = false;
         self.ids.insert(reply.watch_id, id);
         if let Some(done) = watch.done.take() {
             // If the receiver was dropped, a cancel command is already queued.
@@ -525,7 +532,8 @@ impl Hub {
         let Some(watch) = self.watches.get_mut(&id) else { return };
         watch.at = State::Waiting;
         if reply.compact_revision > 0 {
-            let (wanted, compacted) = (watch.track.resume(), reply.compact_revision);
+            let wanted = watch.track.resume();
+            let compacted = reply.compact_revision;
             let reply = Box::new(reply);
             return self.end(id, WatchError::Compacted { wanted, compacted, reply });
         }

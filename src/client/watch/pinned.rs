@@ -27,7 +27,8 @@ impl Client {
     /// Prepares a stream. Nothing is sent before [`PinnedWatch::next`] is called.
     pub(crate) async fn pinned_watch(&self) -> Result<PinnedWatch, Error> {
         let mut options = self.options.clone();
-        (options.deadline, options.timeout) = (None, None);
+        options.deadline = None;
+        options.timeout = None;
         self.core.clone().open_duplex(0, Default::default(), None, options).await.map(PinnedWatch)
     }
 }

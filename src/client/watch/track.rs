@@ -130,12 +130,14 @@ impl Track {
         if reply.fragment {
             // The newest revision may continue in the next fragment.
             let newest = reply.events.last().map_or(0, revision);
-            let complete = match self.splits_responses {
-                true => reply.events.partition_point(|event| revision(event) < newest),
-                false => 0,
+            let complete = if self.splits_responses {
+                reply.events.partition_point(|event| revision(event) < newest)
+            } else {
+                0
             };
             if complete == 0 {
-                (self.fragments, self.held) = (reply.events, size);
+                self.fragments = reply.events;
+                self.held = size;
                 return None;
             }
             self.fragments = reply.events.split_off(complete);
