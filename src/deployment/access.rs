@@ -29,10 +29,12 @@ impl Credentials {
     }
 
     fn flags(self) -> Vec<String> {
-        let files = self
-            .ca
-            .into_iter()
-            .chain(self.client.filter(|_| self.needs_client).into_iter().flatten());
+        let mut files = Vec::from_iter(self.ca);
+        if self.needs_client
+            && let Some(pair) = self.client
+        {
+            files.extend(pair);
+        }
         let flags = ["--cacert", "--cert", "--key"].into_iter().zip(files);
         flags.flat_map(|(flag, file)| [flag.to_owned(), file.display().to_string()]).collect()
     }
@@ -48,16 +50,9 @@ pub(crate) fn credentials(settings: &Settings) -> Credentials {
     let issuer = authorities.find(|ca| {
         !stems.is_empty() || server.as_ref().is_some_and(|it| is_trusted(it, ca, Usage::Server))
     });
-    let installed = stems.iter().filter_map(|stem| {
-        let ca = file(settings, Flag::TrustedCaFile)?;
-        let pair = ["crt", "key"].map(|end| ca.with_file_name(format!("{stem}.{end}")));
-        pair.iter().all(|it| it.is_file()).then_some(pair)
-    });
+    let installed = stems.iter().filter_map(|stem| installed_pair(settings, stem));
     let pairs = [[Flag::CertFile, Flag::KeyFile], [Flag::PeerCertFile, Flag::PeerKeyFile]];
-    let own = pairs.into_iter().filter_map(|pair| {
-        let [cert, key] = pair.map(|flag| file(settings, flag));
-        Some([cert?, key?]).filter(|[cert, _]| accepts(settings, cert))
-    });
+    let own = pairs.into_iter().filter_map(|flags| accepted_pair(settings, flags));
     let rank = |[cert, key]: &[PathBuf; 2]| (!accepts(settings, cert), File::open(key).is_err());
     Credentials {
         server_name: server.as_ref().and_then(|it| other_server_name(settings, it)),
@@ -74,6 +69,20 @@ fn other_server_name(settings: &Settings, certificate: &Path) -> Option<String> 
     name.filter(|name| *name != advertised).map(str::to_owned)
 }
 
+/// Returns `STEM.crt` and `STEM.key` in the directory of the member's CA, if both exist.
+fn installed_pair(settings: &Settings, stem: &str) -> Option<[PathBuf; 2]> {
+    let ca = file(settings, Flag::TrustedCaFile)?;
+    let pair = ["crt", "key"].map(|end| ca.with_file_name(format!("{stem}.{end}")));
+    pair.iter().all(|path| path.is_file()).then_some(pair)
+}
+
+/// Returns the certificate and the key that two flags name, if the member accepts them.
+fn accepted_pair(settings: &Settings, flags: [Flag; 2]) -> Option<[PathBuf; 2]> {
+    let [cert, key] = flags.map(|flag| file(settings, flag));
+    let pair = [cert?, key?];
+    accepts(settings, &pair[0]).then_some(pair)
+}
+
 /// Returns the flags with which `ekctl` passes the member's handshake.
 pub(crate) fn tls_flags(settings: &Settings) -> Option<Vec<String>> {
     let found = credentials(settings);
@@ -87,14 +96,16 @@ fn file(settings: &Settings, flag: Flag) -> Option<PathBuf> {
 
 /// Returns whether the member's CA has signed a client certificate, and has not revoked it.
 pub(crate) fn accepts(settings: &Settings, certificate: &Path) -> bool {
-    let is_revoked = || {
-        let list =
-            Revoked::parse(&PemFile::read(&file(settings, Flag::ClientCrlFile)?).ok()?).ok()?;
-        Some(list.check(read_certificates(certificate).ok()?.first()?).is_err())
-    };
-    file(settings, Flag::TrustedCaFile)
-        .is_some_and(|ca| is_trusted(certificate, &ca, Usage::Client))
-        && is_revoked() != Some(true)
+    let Some(ca) = file(settings, Flag::TrustedCaFile) else { return false };
+    is_trusted(certificate, &ca, Usage::Client) && is_revoked(settings, certificate) != Some(true)
+}
+
+/// Returns `None` if there is no revocation list, or if a file cannot be read.
+fn is_revoked(settings: &Settings, certificate: &Path) -> Option<bool> {
+    let pem = PemFile::read(&file(settings, Flag::ClientCrlFile)?).ok()?;
+    let list = Revoked::parse(&pem).ok()?;
+    let chain = read_certificates(certificate).ok()?;
+    Some(list.check(chain.first()?).is_err())
 }
 
 fn is_trusted(file: &Path, ca: &Path, usage: Usage) -> bool {
@@ -154,7 +165,7 @@ impl<'a> Access<'a> {
         let has_issuer = found.ca.is_some() && found.ca != file(settings, Flag::CertFile);
         if found.are_complete() || has_issuer {
             self.ca = found.ca;
-            self.client = found.client.filter(|_| found.needs_client);
+            self.client = if found.needs_client { found.client } else { None };
         }
     }
 }

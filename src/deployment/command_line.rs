@@ -30,16 +30,19 @@ impl CommandLine {
     /// Parses the words after the program. Unlike etcd, this continues after an error.
     pub(crate) fn parse(words: &[String]) -> Self {
         let all: Vec<_> = words.iter().map(OsString::from).collect();
-        let (mut rest, mut arguments) = (GoArgs(&all), Vec::new());
-        let is_name =
-            |name: &str| name.bytes().all(|it| it.is_ascii_alphanumeric() || b"-_.".contains(&it));
+        let mut rest = GoArgs(&all);
+        let mut arguments = Vec::new();
+
         while !rest.0.is_empty() {
             let position = all.len() - rest.0.len() + 1;
-            let Some(flag) = rest.next_flag().ok().flatten().filter(|it| is_name(&it.name)) else {
-                arguments.push(match words[position - 1].contains(UNKNOWN) {
-                    true => Argument::Unknown(position),
-                    false => Argument::Stray(position),
-                });
+            let Some(flag) =
+                rest.next_flag().ok().flatten().filter(|flag| is_flag_name(&flag.name))
+            else {
+                if words[position - 1].contains(UNKNOWN) {
+                    arguments.push(Argument::Unknown(position));
+                } else {
+                    arguments.push(Argument::Stray(position));
+                }
                 rest = GoArgs(&all[position..]);
                 continue;
             };
@@ -66,4 +69,8 @@ impl CommandLine {
     pub(crate) fn has(&self, flag: &str) -> bool {
         self.flags().any(|(name, _)| name == flag)
     }
+}
+
+fn is_flag_name(name: &str) -> bool {
+    name.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"-_.".contains(&byte))
 }

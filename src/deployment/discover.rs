@@ -74,14 +74,15 @@ pub(crate) fn discover(root: &Root) -> Result<Settings, Error> {
     let units =
         ["etcd.service", "etcd-events.service"].iter().filter_map(|name| unit::find(name, root));
     let found = [present(kubernetes), units.collect(), present(variables)].concat();
+
+    let has_kubeadm_files = || {
+        let files = ["/etc/kubernetes/pki/etcd/peer.crt", "/etc/kubernetes/etcd.yaml"];
+        files.iter().any(|file| root.locate(file).exists())
+    };
+    let lacks_tls =
+        |file: &PathBuf| load(file, root).is_ok_and(|settings| !settings.is_set(Flag::CertFile));
     // Moving the manifest away is how kubeadm's etcd is stopped. An etcd without TLS is another one.
-    if present(kubernetes).is_empty()
-        && ["/etc/kubernetes/pki/etcd/peer.crt", "/etc/kubernetes/etcd.yaml"]
-            .iter()
-            .any(|file| root.locate(file).exists())
-        && found
-            .first()
-            .is_none_or(|file| load(file, root).is_ok_and(|it| !it.is_set(Flag::CertFile)))
+    if present(kubernetes).is_empty() && has_kubeadm_files() && found.first().is_none_or(lacks_tls)
     {
         return Err(Error::MissingManifest(places[0].clone()));
     }

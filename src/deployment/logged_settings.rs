@@ -30,7 +30,8 @@ pub(crate) fn add_logged_settings(
     let is_open = |settings: &Settings, flag| {
         !settings.is_known(flag) && (!settings.is_complete || settings.is_set(flag))
     };
-    let (data, wal) = (value(member, Flag::DataDir), value(member, Flag::WalDir));
+    let data = value(member, Flag::DataDir);
+    let wal = value(member, Flag::WalDir);
     let directory = match data_dir {
         Some(given) => Some((given.to_owned(), logged_wal_dir(settings, log, given))),
         None if is_open(settings, Flag::DataDir) => {

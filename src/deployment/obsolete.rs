@@ -73,14 +73,19 @@ impl Obsolete {
 
     /// Returns `None` if nothing changes for the member with etcd 3.`minor`.
     pub(crate) fn fate(&self, minor: i64) -> Option<Fate> {
-        let (spelled, value) = (self.source.spell(&self.name), &self.value);
+        let spelled = self.source.spell(&self.name);
+        let value = &self.value;
         let is_whole_setting = legacy::removed_by(minor, &self.name, value)? == self.name;
+        if is_whole_setting {
+            return match self.source {
+                Source::Flag => Some(Fate::Rejected(spelled)),
+                _ => self.has_effect().then_some(Fate::Ignored(spelled)),
+            };
+        }
         match self.source {
-            Source::Flag if is_whole_setting => Some(Fate::Rejected(spelled)),
-            _ if is_whole_setting => self.has_effect().then_some(Fate::Ignored(spelled)),
             // etcd validates no other of these values in its file.
-            Source::FileKey => (self.name == Flag::Logger.name())
-                .then(|| Fate::Rejected(format!("`{spelled}: {value}`"))),
+            Source::FileKey if self.name != Flag::Logger.name() => None,
+            Source::FileKey => Some(Fate::Rejected(format!("`{spelled}: {value}`"))),
             _ => Some(Fate::Rejected(format!("{spelled}={value}"))),
         }
     }
@@ -102,7 +107,8 @@ impl Obsolete {
         let (flag, text) = match legacy::find(&self.name)? {
             Legacy::Renamed(flag) => (flag, self.source.spell(flag.name())),
             Legacy::Gate(gate) => {
-                let (flag, on) = (Flag::FeatureGates, self.boolean()?);
+                let flag = Flag::FeatureGates;
+                let on = self.boolean()?;
                 let text = match gates.unwrap_or(self.source) {
                     Source::Flag => format!("--{flag}={gate}={on}"),
                     source => format!("{gate}={on} in {}", source.spell(flag.name())),

@@ -78,7 +78,8 @@ struct MemberList {
 impl MemberList {
     async fn ask(client: Client) -> Option<Self> {
         let list = client.member_list(MemberListRequest::default()).await.ok()?;
-        let (id, mut others) = (list.header?.member_id, list.members);
+        let id = list.header?.member_id;
+        let mut others = list.members;
         let sender = others.extract_if(.., |member| member.id == id).next();
         Some(Self { sender, others })
     }
@@ -110,7 +111,8 @@ mod tests {
         ] {
             let members =
                 listed.map(|name| vec![Member { name: name.into(), ..Member::default() }]);
-            let (search, other) = (PeerSearch { own: &own, listed: members }, pod(candidate));
+            let search = PeerSearch { own: &own, listed: members };
+            let other = pod(candidate);
             assert_eq!(
                 (search.is_member(&other), search.may_be_member(&other)),
                 expected,

@@ -44,7 +44,8 @@ impl Process {
             return Err(Error::NotEtcd(pid));
         }
         let link = |path: PathBuf| fs::read_link(&path).map_err(|error| unreadable(&path, error));
-        let (root, directory) = (link(entry(pid, "root"))?, link(entry(pid, "cwd"))?);
+        let root = link(entry(pid, "root"))?;
+        let directory = link(entry(pid, "cwd"))?;
         if link(entry(pid, "ns/net"))? != link(entry("self", "ns/net"))? {
             return Err(Error::OtherNetwork(pid));
         }

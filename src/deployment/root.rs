@@ -25,7 +25,8 @@ impl Root {
     pub(crate) fn locate(&self, path: impl AsRef<Path>) -> PathBuf {
         let mut rest = path.as_ref().to_owned();
         let Some(root) = &self.0 else { return rest };
-        let (mut inside, mut links) = (PathBuf::new(), 0);
+        let mut inside = PathBuf::new();
+        let mut links = 0;
         loop {
             let mut parts = rest.components();
             let Some(part) = parts.next() else { return root.join(inside) };
@@ -38,7 +39,10 @@ impl Root {
                     Ok(_) if links == MAX_LINKS => {
                         return root.join(inside).join("(loop of links)");
                     }
-                    Ok(target) => (next, links) = (target.join(next), links + 1),
+                    Ok(target) => {
+                        next = target.join(next);
+                        links += 1;
+                    }
                     Err(_) => inside.push(name),
                 },
                 _ => {}

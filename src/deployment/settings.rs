@@ -159,7 +159,7 @@ impl Settings {
 
     /// Returns the form in which a setting is written, if it is set.
     pub(crate) fn source(&self, flag: Flag) -> Option<Source> {
-        self.sources.get(&flag).copied().filter(|_| self.is_set(flag))
+        if self.is_set(flag) { self.sources.get(&flag).copied() } else { None }
     }
 
     /// Returns the flags that are set, in the order of their names.
@@ -241,10 +241,14 @@ impl Settings {
         if is_key_data(value) {
             return Err("holds the content of a file instead of its path".to_owned());
         }
-        let inside = || match self.workload {
-            Some(Workload::Container(_)) => format!("is {value}, which is inside the container"),
-            _ if self.is_remote => format!("is {value}, which is inside the Pod"),
-            _ => format!("is {value}, which is on no hostPath volume of the Pod"),
+        let inside = || {
+            if matches!(self.workload, Some(Workload::Container(_))) {
+                format!("is {value}, which is inside the container")
+            } else if self.is_remote {
+                format!("is {value}, which is inside the Pod")
+            } else {
+                format!("is {value}, which is on no hostPath volume of the Pod")
+            }
         };
         if self.is_remote {
             return Err(inside());
@@ -286,8 +290,11 @@ impl Settings {
     }
 
     pub(crate) fn data_dir(&self) -> Result<PathBuf, String> {
-        match self.path(Flag::DataDir)? {
-            _ if self.has_temporary_data => Err("ekd uses a temporary directory".to_owned()),
+        let configured = self.path(Flag::DataDir)?;
+        if self.has_temporary_data {
+            return Err("ekd uses a temporary directory".to_owned());
+        }
+        match configured {
             Some(path) => Ok(path),
             None if self.is_complete => self
                 .locate(&self.default_data_dir())
@@ -307,8 +314,11 @@ impl Settings {
         if self.has_temporary_data {
             return None;
         }
-        let default = || self.is_complete.then(|| self.default_data_dir());
-        let value = self.values.get(&Flag::DataDir).cloned().or_else(default)?;
+        let value = match self.values.get(&Flag::DataDir) {
+            Some(value) => value.clone(),
+            None if self.is_complete => self.default_data_dir(),
+            None => return None,
+        };
         let path = self.working_directory.as_deref().unwrap_or(Path::new("")).join(&value);
         (path.is_absolute() && !value.contains(UNKNOWN)).then_some(path)
     }
@@ -322,8 +332,8 @@ impl Settings {
     /// Like those of a stored member, these URLs are exact, for comparisons.
     pub(crate) fn member_facts(&self) -> MemberFacts {
         let value = |flag: Flag| {
-            self.raw(flag)
-                .or((self.is_complete && !self.is_set(flag)).then_some(flag.default_value()))
+            let has_default = self.is_complete && !self.is_set(flag);
+            self.raw(flag).or(has_default.then_some(flag.default_value()))
         };
         let urls = value(Flag::InitialAdvertisePeerUrls);
         MemberFacts {
@@ -354,7 +364,10 @@ impl Settings {
     /// Names the files in which the user changes a setting.
     pub(crate) fn place(&self) -> String {
         let is_generated = self.installer.and_then(Installer::supervisor).is_some();
-        self.config_file.clone().filter(|_| !is_generated).unwrap_or_else(|| self.all_places())
+        match &self.config_file {
+            Some(file) if !is_generated => file.clone(),
+            _ => self.all_places(),
+        }
     }
 
     /// Also names the files that only hold the command line, the volumes or the probes.
@@ -362,7 +375,9 @@ impl Settings {
         if let Some(name) = self.installer.and_then(Installer::supervisor) {
             return format!("the etcd-arg setting of {name}");
         }
-        if let Some(workload) = self.workload.as_ref().filter(|_| self.files.is_empty()) {
+        if self.files.is_empty()
+            && let Some(workload) = &self.workload
+        {
             return format!("the definition of {workload}");
         }
         let files: Vec<_> = self.files.iter().map(|file| file.display().to_string()).collect();

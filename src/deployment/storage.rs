@@ -34,19 +34,19 @@ impl Storage {
         let is_supervised = is_supervised(found);
         let is_removed_at_stop = has_label(found, &ORCHESTRATOR_LABELS)
             || is_supervised && found.inspect.host_config.auto_remove;
-        let is_unnamed = |volume: &Volume| {
-            found.inspect.mounts.iter().any(|mount| {
-                mount.destination.as_deref() == volume.destination.to_str()
-                    && mount.name.as_deref().is_some_and(is_anonymous)
-            })
-        };
-        match data.and_then(|data| Volume::holding(volumes, data)) {
-            Some(volume) if volume.is_volatile => Self::Volatile("a tmpfs"),
-            Some(volume) if !is_supervised || !is_unnamed(volume) => Self::Lasting,
-            _ if is_removed_at_stop && data.is_some() => {
-                Self::Volatile("storage that is deleted with its container")
+        let Some(data) = data else { return Self::Unknown };
+        if let Some(volume) = Volume::holding(volumes, data) {
+            if volume.is_volatile {
+                return Self::Volatile("a tmpfs");
             }
-            _ => Self::Unknown,
+            if !is_supervised || !is_unnamed(found, volume) {
+                return Self::Lasting;
+            }
+        }
+        if is_removed_at_stop {
+            Self::Volatile("storage that is deleted with its container")
+        } else {
+            Self::Unknown
         }
     }
 
@@ -88,4 +88,12 @@ pub(crate) fn is_anonymous(name: &str) -> bool {
 /// Returns the mounts of the Pod's etcd container.
 pub(crate) fn mounts(pod: &Pod) -> &[VolumeMount] {
     pod.etcd_container().map_or(&[], |container| &container.volume_mounts)
+}
+
+/// Returns whether the engine chose the name of a container's volume.
+fn is_unnamed(container: &Container, volume: &Volume) -> bool {
+    container.inspect.mounts.iter().any(|mount| {
+        mount.destination.as_deref() == volume.destination.to_str()
+            && mount.name.as_deref().is_some_and(is_anonymous)
+    })
 }

@@ -22,7 +22,10 @@ pub(super) fn read(
     purpose: Purpose,
     settings: &mut Settings,
 ) -> Option<()> {
-    let arguments = launch.arguments.as_ref().filter(|_| launch.has_all_variables)?;
+    if !launch.has_all_variables {
+        return None;
+    }
+    let arguments = launch.arguments.as_ref()?;
     let arguments: Vec<_> = arguments.iter().map(OsString::from).collect();
     let Parsed::Values(flags) = parse(&arguments, dialect_of(&launch.command)) else { return None };
     let variables = launch.environment.iter().map(|(name, value)| (name.into(), value.into()));
@@ -77,8 +80,10 @@ pub(super) fn copy_valid_flags(line: &CommandLine, settings: &mut Settings) {
 
 fn copy_etcd_flags(values: &Values, settings: &mut Settings) {
     for (flag, text) in values.iter() {
+        if flag.support() == Support::Own || text.is_empty() {
+            continue;
+        }
         let value = match flag.kind() {
-            _ if flag.support() == Support::Own || text.is_empty() => continue,
             Kind::Bool => values.boolean(flag).to_string(),
             _ => text.to_owned(),
         };
@@ -123,8 +128,10 @@ impl Files for WorkloadFiles<'_> {
             return exists;
         }
         let path = self.absolute(path);
+        if self.mount_points().any(|point| point == path) {
+            return true;
+        }
         match &self.settings.workload {
-            _ if self.mount_points().any(|point| point == path) => true,
             Some(Workload::Container(container)) => container.has_path(&path),
             // A Pod's files cannot be listed, and a ConfigMap at this directory can supply the file.
             _ => self.mount_points().any(|point| Some(point) == path.parent()),

@@ -33,16 +33,23 @@ pub(super) fn read(text: &str, environment: &mut Environment) {
 pub(super) fn read_as_systemd(text: &str, environment: &mut Environment) -> Vec<String> {
     let mut differences = BTreeMap::<_, Vec<_>>::new();
     for line in ASSIGNMENT.captures_iter(text) {
-        let (name, comment) = (&line[2], line.get(4).map_or("", |it| it.as_str()));
+        let name = &line[2];
+        let comment = line.get(4).map_or("", |it| it.as_str());
         let is_exported = line.get(1).is_some();
         if !is_exported {
             environment.insert(name.to_owned(), split(&line[3]).join(" ") + comment);
         }
-        let difference = match name.starts_with("ETCD_") || name == "DAEMON_ARGS" {
-            true if is_exported => "systemd ignores lines with `export`, so etcd runs without",
-            true if !comment.is_empty() => "systemd keeps the comment as part of the value of",
-            true if line[3].contains('$') => "systemd does not expand the `$` in",
-            _ => continue,
+        if !name.starts_with("ETCD_") && name != "DAEMON_ARGS" {
+            continue;
+        }
+        let difference = if is_exported {
+            "systemd ignores lines with `export`, so etcd runs without"
+        } else if !comment.is_empty() {
+            "systemd keeps the comment as part of the value of"
+        } else if line[3].contains('$') {
+            "systemd does not expand the `$` in"
+        } else {
+            continue;
         };
         differences.entry(difference).or_default().push(name.to_owned());
     }

@@ -64,12 +64,14 @@ impl Launch {
         if self.read_own_image(Purpose::Connection, settings) {
             return;
         }
-        let flags = CONNECTION_FLAGS.into_iter().filter(|_| self.arguments.is_none());
-        let guesses: Vec<_> = flags
-            .filter_map(|flag| {
-                Some((flag, script_flag(&self.command, flag.name(), &self.environment)?))
-            })
-            .collect();
+        let mut guesses = Vec::new();
+        if self.arguments.is_none() {
+            for flag in CONNECTION_FLAGS {
+                if let Some(value) = script_flag(&self.command, flag.name(), &self.environment) {
+                    guesses.push((flag, value));
+                }
+            }
+        }
         // A configuration file that cannot be parsed leaves the settings unknown.
         let _ = self.read(settings);
         settings.values.extend(guesses);
@@ -96,11 +98,12 @@ impl Launch {
             // Unlike etcd, `ekd` ignores an empty variable.
             self.environment.retain(|_, value| !value.is_empty());
             self.environment.retain(|variable, _| {
-                let (flag, variable) = (flag_name(variable), variable.clone());
+                let flag = flag_name(variable);
                 let is_repeated = line.has(&flag);
-                settings
-                    .rejections
-                    .extend(is_repeated.then_some(Rejection::Conflict { flag, variable }));
+                if is_repeated {
+                    let variable = variable.clone();
+                    settings.rejections.push(Rejection::Conflict { flag, variable });
+                }
                 !is_repeated
             });
             let reason = if self.has_all_variables {
@@ -136,7 +139,7 @@ impl Launch {
             settings.values.entry(Flag::ConfigFile).or_insert_with(|| file.clone());
         }
         if let Some(file) = settings.path(Flag::ConfigFile).transpose() {
-            let copy = file.is_err().then(|| copy_config_file(settings)).flatten();
+            let copy = if file.is_err() { copy_config_file(settings) } else { None };
             // etcd then ignores all other flags and variables.
             let flags = std::mem::take(&mut settings.values);
             // It checks these values later than the names of its flags.
@@ -182,9 +185,10 @@ impl Launch {
             && !settings.has_argument(flag.name())
         {
             let expected = "set if --listen-client-urls is set";
-            match settings.is_complete {
-                true => reject(flag, &format!("--{flag}"), expected, settings),
-                false => reject_unless_set(flag, flag, expected, settings),
+            if settings.is_complete {
+                reject(flag, &format!("--{flag}"), expected, settings);
+            } else {
+                reject_unless_set(flag, flag, expected, settings);
             }
         }
         Ok(())
@@ -217,7 +221,8 @@ impl Launch {
 
 pub(super) fn apply_yaml(document: &Value, settings: &mut Settings) {
     settings.is_complete = true;
-    (settings.accepts_next_version, settings.uses_v2_discovery) = (false, false);
+    settings.accepts_next_version = false;
+    settings.uses_v2_discovery = false;
     for (key, value) in document.as_object().into_iter().flatten() {
         if let Some(text) = legacy::find(key).and_then(|old| flag_text(old.kind(), value)) {
             set_removed(key, Source::FileKey, &text, settings);
@@ -262,8 +267,9 @@ fn apply_argument(argument: &Argument, settings: &mut Settings) {
 
 fn apply_flag(name: &str, value: &str, settings: &mut Settings) {
     if let Some(flag) = etcd_flag(name) {
-        let is_new = legacy::is_new_in_3_6(flag);
-        settings.rejections.extend(is_new.then_some(Rejection::TooNew(flag)));
+        if legacy::is_new_in_3_6(flag) {
+            settings.rejections.push(Rejection::TooNew(flag));
+        }
         set(flag, Source::Flag, value, settings);
     } else if legacy::find(name).is_some() {
         set_removed(name, Source::Flag, value, settings);
@@ -317,21 +323,25 @@ fn set(flag: Flag, source: Source, value: &str, settings: &mut Settings) {
 
 /// Returns `None` if etcd rejects the value. A boolean becomes `true` or `false`.
 fn checked_value(flag: Flag, value: &str) -> Option<String> {
+    if value.contains(UNKNOWN) {
+        return Some(value.to_owned());
+    }
     let bytes = value.as_bytes();
-    let keep = |is_valid: bool| is_valid.then(|| value.to_owned());
-    match flag.kind() {
-        _ if value.contains(UNKNOWN) => keep(true),
+    let is_valid = match flag.kind() {
         // After an unclosed quote, the value holds the next lines, which may have a password.
         Kind::Text if ["name", "-dir", "-file"].iter().any(|end| flag.name().ends_with(end)) => {
-            keep(!value.contains('\n'))
+            !value.contains('\n')
         }
-        Kind::Bool => go::flags::boolean(bytes).ok().map(|it| it.to_string()),
+        Kind::Text | Kind::List => true,
+        Kind::Bool => return go::flags::boolean(bytes).ok().map(|is_on| is_on.to_string()),
         // `ekd` also accepts sizes with a unit.
-        Kind::Int => keep(go::flags::int(bytes, 0).is_ok()),
-        Kind::Uint => keep(go::flags::uint(bytes, 0).is_ok()),
-        // Only some versions reject these values, so they are among the obsolete settings.
-        _ if legacy::removal(flag.name(), value).is_some() => keep(true),
-        Kind::Text | Kind::List => keep(true),
-        _ => keep(Values::new(FlagDialect::Etcd).set(flag, value).is_ok()),
-    }
+        Kind::Int => go::flags::int(bytes, 0).is_ok(),
+        Kind::Uint => go::flags::uint(bytes, 0).is_ok(),
+        _ => {
+            // Only some versions reject a removed value, so it is among the obsolete settings.
+            let is_removed = legacy::removal(flag.name(), value).is_some();
+            is_removed || Values::new(FlagDialect::Etcd).set(flag, value).is_ok()
+        }
+    };
+    is_valid.then(|| value.to_owned())
 }

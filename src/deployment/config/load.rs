@@ -123,10 +123,10 @@ pub(super) fn read_text(file: &Path) -> io::Result<String> {
 
 /// Reads a file that another file names. A pipe would block.
 pub(crate) fn read_named(file: &Path) -> io::Result<String> {
-    match file.metadata()?.is_file() {
-        true => read_text(file),
-        false => Err(io::Error::other("it is not a regular file")),
+    if !file.metadata()?.is_file() {
+        return Err(io::Error::other("it is not a regular file"));
     }
+    read_text(file)
 }
 
 /// Reads the file of `--config-file` out of a container. Returns its path there, and its text.

@@ -115,9 +115,10 @@ fn host_name(manifest: &Manifest) -> Option<&str> {
 /// Expands `$(NAME)` as the kubelet does.
 fn substitute(text: &str, environment: &Environment) -> String {
     expand(text, |whole, name| {
-        whole
-            .starts_with("$(")
-            .then(|| environment.get(name).map_or(UNKNOWN, String::as_str).to_owned())
+        if !whole.starts_with("$(") {
+            return None;
+        }
+        Some(environment.get(name).map_or(UNKNOWN, String::as_str).to_owned())
     })
 }
 
@@ -133,7 +134,10 @@ fn host_path(mount: &VolumeMount, spec: &PodSpec) -> Option<PathBuf> {
 /// Reads a tag such as `3.5.21-0` or `v3.5.21-k3s1`.
 pub(super) fn image_version(image: &str) -> Option<EtcdVersion> {
     let (name, tag) = image.split('@').next()?.rsplit('/').next()?.split_once(':')?;
-    EtcdVersion::parse(tag.split(['-', '_']).next()?).filter(|_| name.contains("etcd"))
+    if !name.contains("etcd") {
+        return None;
+    }
+    EtcdVersion::parse(tag.split(['-', '_']).next()?)
 }
 
 /// Finds the other files that define this Pod. The kubelet loads every name without a leading dot.
@@ -148,17 +152,24 @@ pub(super) fn rivals(
             && path.is_file()
             && path.canonicalize().ok() != file.canonicalize().ok()
     });
-    let rival = |(_, path): (String, PathBuf)| {
-        let text = read_text(&path).ok().filter(|it| it.contains("containers"))?;
-        let other = Manifest::from_document(&document(&text).ok()?)?;
-        if other.metadata.name != manifest.metadata.name
-            || other.metadata.namespace != manifest.metadata.namespace
-        {
-            return None;
-        }
-        let mut settings = Settings { root: root.clone(), ..Settings::default() };
-        let applied = read(&other, &mut settings).apply(&mut settings);
-        Some((path, applied.ok().and(settings.data_dir().ok())))
-    };
-    others.filter_map(rival).collect()
+    others.filter_map(|(_, path)| read_rival(path, manifest, root)).collect()
+}
+
+/// Returns `path` and the data directory that it sets, if it defines the same Pod as `manifest`.
+fn read_rival(
+    path: PathBuf,
+    manifest: &Manifest,
+    root: &Root,
+) -> Option<(PathBuf, Option<PathBuf>)> {
+    let text = read_text(&path).ok().filter(|text| text.contains("containers"))?;
+    let other = Manifest::from_document(&document(&text).ok()?)?;
+    if other.metadata.name != manifest.metadata.name
+        || other.metadata.namespace != manifest.metadata.namespace
+    {
+        return None;
+    }
+    let mut settings = Settings { root: root.clone(), ..Settings::default() };
+    let applied = read(&other, &mut settings).apply(&mut settings);
+    let data_dir = if applied.is_ok() { settings.data_dir().ok() } else { None };
+    Some((path, data_dir))
 }

@@ -96,7 +96,8 @@ fn image_decides_the_listener() {
     ] {
         let settings = diagnose(image, command, "", &[]);
         assert_eq!(settings.raw(Flag::ListenClientUrls), expected, "{image} {command}");
-        assert_eq!(settings.rejections.len(), usize::from(expected.is_none()), "{image} {command}");
+        let rejections = if expected.is_none() { 1 } else { 0 };
+        assert_eq!(settings.rejections.len(), rejections, "{image} {command}");
     }
 }
 
@@ -141,7 +142,8 @@ fn cfg_variables_override_the_other_variables_and_the_file() {
 
 #[test]
 fn image_decides_the_data_directory() {
-    let (bitnami, both) = ("BITNAMI_APP_NAME=etcd", "/bitnami/etcd /own");
+    let bitnami = "BITNAMI_APP_NAME=etcd";
+    let both = "/bitnami/etcd /own";
     let store = &[("/bitnami/etcd/data/member/snap/db", "")][..];
     let config = &[("/opt/bitnami/etcd/conf/etcd.yaml", "data-dir: /file")][..];
     for (image, command, volumes, files, expected) in [

@@ -61,16 +61,22 @@ pub(super) fn read(file: &Path, text: &str, settings: &mut Settings) -> Result<L
     let user = values("User").pop();
     let is_off = |value: &String| ["no", "false", "off", "0"].contains(&value.as_str());
     let has_dynamic_user = values("DynamicUser").pop().is_some_and(|it| !is_off(&it));
-    settings.user_id = match &user {
-        _ if has_dynamic_user => None,
-        // Such a capability overrides the modes of files.
-        Some(_) if values("AmbientCapabilities").iter().any(|it| it.contains("CAP_DAC_")) => None,
-        // With these prefixes, systemd does not apply `User`.
-        Some(_) if prefixes(&line).contains(['+', '!']) => Some(0),
-        Some(user) => user_id(user, &root),
-        None => Some(0),
+    settings.user_id = if has_dynamic_user {
+        None
+    } else {
+        match &user {
+            // Such a capability overrides the modes of files.
+            Some(_) if values("AmbientCapabilities").iter().any(|it| it.contains("CAP_DAC_")) => {
+                None
+            }
+            // With these prefixes, systemd does not apply `User`.
+            Some(_) if prefixes(&line).contains(['+', '!']) => Some(0),
+            Some(user) => user_id(user, &root),
+            None => Some(0),
+        }
     };
-    let (group, more) = (values("Group").pop(), values("SupplementaryGroups").join(" "));
+    let group = values("Group").pop();
+    let more = values("SupplementaryGroups").join(" ");
     settings.groups = user.and_then(|user| groups(&user, group, &more, &root)).unwrap_or_default();
     settings.prepares_paths = SETUP_KEYS.iter().any(|key| !values(key).is_empty());
     let directory = values("WorkingDirectory").pop().unwrap_or("/".to_owned());
@@ -90,7 +96,8 @@ pub(super) fn read(file: &Path, text: &str, settings: &mut Settings) -> Result<L
     let arguments = etcd_arguments(&command, &mut environment);
     if arguments.is_none() {
         settings.skipped.push("the command line: the unit does not run etcd directly".to_owned());
-        (settings.user_id, settings.is_wrapped) = (None, true);
+        settings.user_id = None;
+        settings.is_wrapped = true;
     }
     let has_own_mounts = MOUNT_KEYS.iter().any(|key| !values(key).is_empty());
     settings.has_host_paths = arguments.is_some() && !has_own_mounts;
@@ -136,7 +143,7 @@ fn add_section(text: &str, service: &mut Service) {
     for line in (lines.join("\n") + "\n").replace("\\\n", " ").lines() {
         if line.starts_with('[') {
             is_inside = line.trim_end() == "[Service]";
-        } else if let Some((key, value)) = line.split_once('=').filter(|_| is_inside) {
+        } else if is_inside && let Some((key, value)) = line.split_once('=') {
             let values = service.entry(key.trim().to_owned()).or_default();
             match value.trim() {
                 "" => values.clear(),
@@ -183,32 +190,42 @@ fn read_variables(
 
 /// Splits `ExecStart`. systemd expands `${NAME}` anywhere, and `$NAME` only as a whole word.
 fn command(line: &str, environment: &Environment, unset: &str) -> Vec<String> {
-    let is_name = |name: &str| name.chars().all(|it| it.is_ascii_alphanumeric() || it == '_');
-    let value = |name: &str| match environment.get(name) {
-        Some(value) => value.clone(),
-        // systemd sets these itself.
-        None if name.ends_with("_DIRECTORY")
-            || ["HOME", "USER"].contains(&name)
-            || !is_name(name) =>
-        {
-            UNKNOWN.to_owned()
-        }
-        None => unset.to_owned(),
-    };
-    // systemd passes a final backslash on as an argument.
-    let backslash = line.ends_with(" \\").then(|| "\\".to_owned());
+    let value = |name: &str| variable_value(name, environment, unset);
     let prefixes = prefixes(line);
     let mut words = split(&line[prefixes.len()..]);
     // The second word is then the name of the process.
     if prefixes.contains('@') && words.len() > 1 {
         words.remove(1);
     }
-    (words.into_iter().chain(backslash))
-        .flat_map(|word| match word.strip_prefix('$').filter(|name| is_name(name)) {
-            Some(name) => split(&value(name)),
-            None => vec![expand(&word, |whole, name| whole.starts_with("${").then(|| value(name)))],
-        })
-        .collect()
+    // systemd passes a final backslash on as an argument.
+    if line.ends_with(" \\") {
+        words.push("\\".to_owned());
+    }
+    let mut expanded = Vec::new();
+    for word in words {
+        if let Some(name) = word.strip_prefix('$')
+            && is_variable_name(name)
+        {
+            expanded.extend(split(&value(name)));
+        } else {
+            let word = expand(&word, |whole, name| whole.starts_with("${").then(|| value(name)));
+            expanded.push(word);
+        }
+    }
+    expanded
+}
+
+/// Returns `unset` for a variable that neither the unit nor systemd sets.
+fn variable_value(name: &str, environment: &Environment, unset: &str) -> String {
+    if let Some(value) = environment.get(name) {
+        return value.clone();
+    }
+    let is_set_by_systemd = name.ends_with("_DIRECTORY") || ["HOME", "USER"].contains(&name);
+    if is_set_by_systemd || !is_variable_name(name) { UNKNOWN.to_owned() } else { unset.to_owned() }
+}
+
+fn is_variable_name(name: &str) -> bool {
+    name.chars().all(|character| character.is_ascii_alphanumeric() || character == '_')
 }
 
 /// Returns the characters before the program of `ExecStart` that change how systemd runs it.
@@ -219,7 +236,8 @@ fn prefixes(line: &str) -> &str {
 fn specifiers(text: &str, unit: &str, host: &str) -> String {
     let stem = unit.strip_suffix(".service").unwrap_or(unit);
     let (prefix, instance) = stem.split_once('@').unwrap_or((stem, ""));
-    let (mut result, mut chars) = (String::new(), text.chars());
+    let mut result = String::new();
+    let mut chars = text.chars();
     while let Some(next) = chars.next() {
         if next != '%' {
             result.push(next);

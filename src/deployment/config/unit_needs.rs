@@ -76,7 +76,7 @@ pub(super) fn list(
     }
     for (key, kind) in [("User", Requirement::User), ("Group", Requirement::Group)] {
         let name = values(key).pop().filter(|name| name.parse::<u32>().is_err());
-        if let Some(name) = name.filter(|_| !has_dynamic_user) {
+        if !has_dynamic_user && let Some(name) = name {
             add(key, &name, kind, has_own_mounts);
         }
     }

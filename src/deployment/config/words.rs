@@ -67,7 +67,8 @@ pub(super) fn etcd_arguments(
 
 fn expand_script(script: &str, environment: &Environment) -> String {
     expand(&script.replace("\\\n", ""), |whole, name| {
-        let value = environment.get(name).filter(|_| !whole.starts_with("$("));
+        let is_command = whole.starts_with("$(");
+        let value = if is_command { None } else { environment.get(name) };
         Some(value.map_or(UNKNOWN, String::as_str).to_owned())
     })
 }

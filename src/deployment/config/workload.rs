@@ -20,7 +20,9 @@ pub(crate) fn load_workload(workload: &Workload) -> Result<Settings, Error> {
         Workload::Container(container) => {
             settings.is_remote = !container.shares_files();
             settings.mounts = container.volumes().into_iter().map(Mount::from).collect();
-            settings.user_id.take_if(|_| container.maps_users());
+            if container.maps_users() {
+                settings.user_id = None;
+            }
         }
         Workload::Pod(pod) => match pod.state_with_events() {
             Ok(state) => settings.state = Some(state),
@@ -172,10 +174,12 @@ fn logged_member(workload: &Workload) -> Option<Member> {
     let mut reader = LogReader::new(Options::new(Time::now()));
     reader.read(workload.name(), &workload.log_start()[..]);
     let members = reader.finish().ok()?.members.into_iter();
-    let mut started = members.filter(|it| {
-        it.last_start.as_ref().is_some_and(|it| it.settings.contains_key(Flag::DataDir.name()))
+    let mut started = members.filter(|member| {
+        let start = member.last_start.as_ref();
+        start.is_some_and(|start| start.settings.contains_key(Flag::DataDir.name()))
     });
-    started.next().filter(|_| started.next().is_none())
+    let first = started.next()?;
+    started.next().is_none().then_some(first)
 }
 
 fn logged_identity(workload: &Workload) -> Option<Identity> {

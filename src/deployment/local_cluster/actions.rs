@@ -55,9 +55,13 @@ impl Supervisor {
             _ => self.act(&request).await?,
         };
         let state = if request.wait { self.settle().await? } else { self.observe().await };
-        for name in names.iter().filter(|_| matches!(request.action, Action::Start(_))) {
-            if let Some(process) = self.member(name)?.process.filter(|it| it.has_ended()) {
-                return Err(process.exit_error(name));
+        if matches!(request.action, Action::Start(_)) {
+            for name in &names {
+                if let Some(process) = self.member(name)?.process
+                    && process.has_ended()
+                {
+                    return Err(process.exit_error(name));
+                }
             }
         }
         Ok(Reply { affected: names, status: Status::new(self, &state) })

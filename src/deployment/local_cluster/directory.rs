@@ -173,7 +173,8 @@ impl Directory {
         etcd: &Etcd,
         etcd_flags: &[String],
     ) -> Result<(), Error> {
-        let (input, data) = (source.path(), InitialData::new(source, etcd)?);
+        let input = source.path();
+        let data = InitialData::new(source, etcd)?;
         let cluster = InitialCluster::parse(&self.layout.initial_cluster())
             .map_err(|error| Error::Restore(Box::new(RestoreError::Cluster(error))))?;
         let token = flags::value(etcd_flags, "initial-cluster-token").unwrap_or("etcd-cluster");

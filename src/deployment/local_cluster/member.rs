@@ -121,7 +121,10 @@ impl Member {
 
     /// Returns `None` if the member is not running or does not answer.
     pub(super) async fn observe(&self) -> Option<Observation> {
-        let process = self.process.as_ref().filter(|_| self.is_running())?;
+        if !self.is_running() {
+            return None;
+        }
+        let process = self.process.as_ref()?;
         let is_young = process.started.elapsed() < YOUTH;
         // In this order, the membership is at least as recent as the applied index.
         let metrics = probe::metrics(self.metrics_port.number).await?;

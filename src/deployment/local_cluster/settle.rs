@@ -64,9 +64,13 @@ impl Settling {
         }
         let mut leaders = member.reachable_voters(all);
         leaders.retain(|voter| voter.metrics.is_leader);
-        let ([leader], true) = (&leaders[..], metrics.has_leader) else {
-            return Some(if leaders.len() > 1 { "has several leaders" } else { "has no leader" });
-        };
+        if leaders.len() > 1 {
+            return Some("has several leaders");
+        }
+        if leaders.is_empty() || !metrics.has_leader {
+            return Some("has no leader");
+        }
+        let leader = leaders[0];
         let goal = *self.goals.entry(leader.metrics.id).or_insert(leader.metrics.applied_index);
         (metrics.applied_index < goal).then_some("has not caught up with the leader")
     }

@@ -39,37 +39,15 @@ pub(crate) struct MemberStatus {
 
 impl Status {
     pub(super) fn new(supervisor: &Supervisor, state: &[(Member, Option<Observation>)]) -> Self {
-        let describe = |(member, seen): &(Member, Option<Observation>)| {
-            let process = member.process.as_deref();
-            let exited = process.filter(|it| it.has_ended() && !it.was_told_to_end());
-            let state = match process.map(|process| process.state()) {
-                _ if exited.is_some() => "exited",
-                Some(State::Running) => "running",
-                Some(State::Paused) => "paused",
-                Some(State::Ended(_)) | None => "stopped",
-            };
-            MemberStatus {
-                name: member.name.clone(),
-                id: member.id.map(|id| format!("{id:x}")),
-                state: state.to_owned(),
-                isolated: member.isolated,
-                role: seen.as_ref().map(|seen| role(seen).to_owned()),
-                revision: seen.as_ref().map(|seen| seen.metrics.revision),
-                version: member.etcd.version.to_string(),
-                endpoint: member.endpoint(&supervisor.options),
-                peer_url: member.peer_url.clone(),
-                pid: member.alive().map(|process| process.pid),
-                data_dir: member.data_dir.clone(),
-                log: member.log.clone(),
-                error: exited.map(|process| process.exit_error(&member.name).to_string()),
-            }
-        };
         let all: Vec<_> = state.iter().filter_map(|(_, seen)| seen.clone()).collect();
         let leader = all.iter().find(|seen| seen.metrics.is_leader && seen.has_quorum(&all));
         Self {
             data_dir: supervisor.root.clone(),
             leader: leader.map(|leader| leader.name.clone()),
-            members: state.iter().map(describe).collect(),
+            members: state
+                .iter()
+                .map(|(member, seen)| describe(supervisor, member, seen.as_ref()))
+                .collect(),
         }
     }
 
@@ -81,11 +59,43 @@ impl Status {
     }
 }
 
+fn describe(supervisor: &Supervisor, member: &Member, seen: Option<&Observation>) -> MemberStatus {
+    let process = member.process.as_deref();
+    let exited = process.filter(|process| process.has_ended() && !process.was_told_to_end());
+    let state = if exited.is_some() {
+        "exited"
+    } else {
+        match process.map(|process| process.state()) {
+            Some(State::Running) => "running",
+            Some(State::Paused) => "paused",
+            Some(State::Ended(_)) | None => "stopped",
+        }
+    };
+    MemberStatus {
+        name: member.name.clone(),
+        id: member.id.map(|id| format!("{id:x}")),
+        state: state.to_owned(),
+        isolated: member.isolated,
+        role: seen.map(|seen| role(seen).to_owned()),
+        revision: seen.map(|seen| seen.metrics.revision),
+        version: member.etcd.version.to_string(),
+        endpoint: member.endpoint(&supervisor.options),
+        peer_url: member.peer_url.clone(),
+        pid: member.alive().map(|process| process.pid),
+        data_dir: member.data_dir.clone(),
+        log: member.log.clone(),
+        error: exited.map(|process| process.exit_error(&member.name).to_string()),
+    }
+}
+
 fn role(seen: &Observation) -> &'static str {
-    match &seen.metrics {
-        metrics if metrics.is_leader => "leader",
-        metrics if !metrics.has_leader => "leaderless",
-        _ if seen.is_voter() => "follower",
-        _ => "learner",
+    if seen.metrics.is_leader {
+        "leader"
+    } else if !seen.metrics.has_leader {
+        "leaderless"
+    } else if seen.is_voter() {
+        "follower"
+    } else {
+        "learner"
     }
 }

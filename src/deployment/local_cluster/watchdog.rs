@@ -61,25 +61,27 @@ pub(crate) struct Watchdog {
 impl Watchdog {
     /// Starts a watchdog that finally removes `directory` and the registry's `entry`.
     pub(crate) fn start(directory: &Path, entry: &Path) -> Result<Self, Error> {
-        let start = || {
-            let (reader, writer) = io::pipe()?;
-            let shell = Command::new("/bin/sh")
-                .args(["-c", SCRIPT])
-                .envs([("DIRECTORY", directory), ("ENTRY", entry)])
-                .stdin(reader.try_clone()?)
-                .stdout(Stdio::null())
-                .stderr(Stdio::null())
-                .process_group(0)
-                .spawn()?;
-            Ok(Self {
-                shell,
-                pipe: Arc::new(writer),
-                next_slot: 0.into(),
-                entry: entry.to_owned(),
-                _reader: reader,
-            })
-        };
-        start().map_err(Error::system("start /bin/sh, which ends the members if ekd is killed"))
+        Self::spawn_shell(directory, entry)
+            .map_err(Error::system("start /bin/sh, which ends the members if ekd is killed"))
+    }
+
+    fn spawn_shell(directory: &Path, entry: &Path) -> io::Result<Self> {
+        let (reader, writer) = io::pipe()?;
+        let shell = Command::new("/bin/sh")
+            .args(["-c", SCRIPT])
+            .envs([("DIRECTORY", directory), ("ENTRY", entry)])
+            .stdin(reader.try_clone()?)
+            .stdout(Stdio::null())
+            .stderr(Stdio::null())
+            .process_group(0)
+            .spawn()?;
+        Ok(Self {
+            shell,
+            pipe: Arc::new(writer),
+            next_slot: 0.into(),
+            entry: entry.to_owned(),
+            _reader: reader,
+        })
     }
 
     /// Makes the process that `command` starts register itself. Spawn the command only once.

@@ -46,9 +46,11 @@ pub(crate) fn is_text_lost(applied: &Values, flag: Flag, text: &str) -> bool {
 /// An unknown key may only define a YAML anchor, which a known key then uses.
 pub(crate) fn holds_lost_list(applied: &Values, key: &str, value: &Value) -> bool {
     let letters = key.to_lowercase().replace(['-', '_'], "");
+    if letters.starts_with("peer") {
+        return false;
+    }
     let flag = NAME_PARTS.iter().find(|(part, _)| letters.contains(part)).map(|(_, flag)| *flag);
     match (value, flag) {
-        _ if letters.starts_with("peer") => false,
         (Value::Object(section), _) => {
             section.iter().any(|(key, value)| holds_lost_list(applied, key, value))
         }

@@ -61,14 +61,18 @@ pub(crate) fn etcd_settings(document: &Value) -> Vec<(Flag, &Value)> {
     let flags = Flag::all().filter(|flag| {
         !matches!(flag.support(), Support::Own | Support::Obsolete) && !FLAG_ONLY.contains(flag)
     });
-    let setting = |flag| {
-        let key = etcd_key(flag);
-        let value = key.split('.').try_fold(document, |section, name| {
-            Some(section.as_object()?.iter().rfind(|(key, _)| key.eq_ignore_ascii_case(name))?.1)
-        })?;
-        (!value.is_null() && file_keys::is_read(key)).then_some((flag, value))
-    };
-    flags.filter_map(setting).collect()
+    flags.filter_map(|flag| Some((flag, etcd_value(document, flag)?))).collect()
+}
+
+/// Returns the value that a real etcd reads for `flag`.
+fn etcd_value(document: &Value, flag: Flag) -> Option<&Value> {
+    let key = etcd_key(flag);
+    let mut value = document;
+    for name in key.split('.') {
+        let section = value.as_object()?;
+        (_, value) = section.iter().rfind(|(own, _)| own.eq_ignore_ascii_case(name))?;
+    }
+    (!value.is_null() && file_keys::is_read(key)).then_some(value)
 }
 
 /// Returns the key under which etcd would read a flag, after the names of its sections.
@@ -233,7 +237,8 @@ impl Reader<'_> {
 
     fn entry(&mut self, key: &str, value: &Value) -> Result<(), String> {
         let source = self.source(key);
-        let (key, prefix) = (key.to_lowercase(), key.to_lowercase() + ".");
+        let key = key.to_lowercase();
+        let prefix = format!("{key}.");
         if NESTED_KEYS.iter().any(|(nested, _)| nested.to_lowercase().starts_with(&prefix)) {
             let invalid = || format!("{source} must be a section with keys, found {value}");
             return self.section(&prefix, value.as_object().ok_or_else(invalid)?);
@@ -248,7 +253,9 @@ impl Reader<'_> {
             (Some(_), _) if key.starts_with("clienttlsinfo.") && value == "" => {}
             (Some(flag), _) => {
                 // The same file would leave a real etcd without these security settings.
-                if let Some(proper) = nested_key(flag).filter(|_| nested.is_none()) {
+                if nested.is_none()
+                    && let Some(proper) = nested_key(flag)
+                {
                     self.values
                         .warn(format!("{source} applies to ekd only; etcd needs it as {proper}"));
                 }
@@ -274,23 +281,19 @@ impl Reader<'_> {
         self.set(source, flag, value)?;
         let is_empty = flag_text(flag.kind(), value).is_some_and(|text| text.is_empty());
         let has_names = matches!(flag, Flag::ClientCertAllowedCn | Flag::ClientCertAllowedHostname);
-        match value {
+        if has_names && let Value::Array(names) = value {
             // As in etcd, `[]` is no restriction, but `[""]` is one.
-            Value::Array(names) if has_names && names.is_empty() => {}
-            Value::Array(names) if has_names => {
+            if !names.is_empty() {
                 let names = names.iter().filter_map(Value::as_str).map(str::to_owned);
                 self.values.set_exact_list(flag, names.collect());
             }
-            _ if is_empty && (has_names || value.is_array()) => {
-                return Err(format!("{source} is empty; give it a value or remove it"));
+        } else if is_empty && (has_names || value.is_array()) {
+            return Err(format!("{source} is empty; give it a value or remove it"));
+        } else if has_names && let Value::String(name) = value {
+            if name.contains(',') {
+                self.values.warn(format!("{source} is one name; write several as [a, b]"));
             }
-            Value::String(name) if has_names => {
-                if name.contains(',') {
-                    self.values.warn(format!("{source} is one name; write several as [a, b]"));
-                }
-                self.values.set_exact_list(flag, vec![name.clone()]);
-            }
-            _ => {}
+            self.values.set_exact_list(flag, vec![name.clone()]);
         }
         if earlier.is_some_and(|earlier| earlier != self.values.list(flag)) {
             return Err(format!("{source} conflicts with another key for {flag}; keep one"));
@@ -359,9 +362,13 @@ fn suggest(key: &str) -> Option<String> {
     // `ca-file` stands for `trusted-ca-file`, although `cert-file` is closer.
     let extends = |name: &&str| *name == key || name.ends_with(&format!("-{key}"));
     let own_key = Flag::from_name(key).and_then(nested_key);
-    (own_key.or_else(|| siblings.clone().find(extends)).map(str::to_owned))
-        .or_else(|| flags.clone().find(extends).map(|name| format!("{name} at the top level")))
-        .or_else(|| closest(key, siblings).map(str::to_owned))
+    if let Some(name) = own_key.or_else(|| siblings.clone().find(extends)) {
+        return Some(name.to_owned());
+    }
+    if let Some(name) = flags.clone().find(extends) {
+        return Some(format!("{name} at the top level"));
+    }
+    closest(key, siblings).map(str::to_owned)
 }
 
 /// Converts a value to command-line syntax.

@@ -48,7 +48,8 @@ pub(crate) fn read(
     variables
         .sort_by_cached_key(|(name, _)| (legacy::find(&flag_name(name)).is_some(), name.clone()));
     for (name, raw) in &variables {
-        let (flag, raw) = (flag_name(name), raw.as_bytes());
+        let flag = flag_name(name);
+        let raw = raw.as_bytes();
         if let Some(flag) = etcd_flag(&flag) {
             set(values, name, flag, raw)?;
         } else if let Some(old) = legacy::find(&flag) {
@@ -90,16 +91,17 @@ fn set(values: &mut Values, name: &str, flag: Flag, raw: &[u8]) -> Result<(), St
         return Ok(());
     }
     let invalid = |error| format!("invalid value {} for {name}: {error}", quoted(raw));
-    match values.unquote(name, Some(flag), raw).map_err(invalid)? {
-        "" => {
-            values.empty_variables.push(flag);
-            Ok(())
-        }
-        _ if values.is_set(flag) => Err(format!(
-            "conflicting environment variable is shadowed by corresponding command-line flag (either unset environment variable or disable flag): {name}"
-        )),
-        value => values.set(flag, value).map_err(invalid),
+    let value = values.unquote(name, Some(flag), raw).map_err(invalid)?;
+    if value.is_empty() {
+        values.empty_variables.push(flag);
+        return Ok(());
     }
+    if values.is_set(flag) {
+        return Err(format!(
+            "conflicting environment variable is shadowed by corresponding command-line flag (either unset environment variable or disable flag): {name}"
+        ));
+    }
+    values.set(flag, value).map_err(invalid)
 }
 
 /// Returns the variable as it is logged, and etcd's message for it.

@@ -45,38 +45,60 @@ pub(crate) enum Harm {
 /// Returns the harm of serving with `applied`, although the user has also given `flag` this value.
 pub(crate) fn harm(applied: &Values, flag: Flag, value: &str) -> Option<Harm> {
     let own = applied.text(flag);
+    if value.is_empty() || value == own {
+        return None;
+    }
     let other_directory = |path: PathBuf| {
         (!is_same_path(&path, &applied.data_dir())).then_some(Harm::OtherDirectory(path))
     };
     match flag {
-        _ if value.is_empty() || value == own => None,
         Flag::DataDir => other_directory(value.into()),
         Flag::Name if !applied.is_set(Flag::DataDir) && !applied.is_temporary() => {
             other_directory(default_data_dir(value).into())
         }
         Flag::InitialClusterState => (value == "existing").then_some(Harm::NewStore),
         Flag::ListenClientUrls => (exposure(own) > exposure(value)).then_some(Harm::Always),
-        _ if is_same_path(own.as_ref(), value.as_ref()) => None,
+        _ => harm_to_source_or_protection(flag, value, own),
+    }
+}
+
+/// Returns the harm of using `own` instead of `value`. Two spellings of one path are equal.
+fn harm_to_source_or_protection(flag: Flag, value: &str, own: &str) -> Option<Harm> {
+    if is_same_path(own.as_ref(), value.as_ref()) {
+        return None;
+    }
+    match flag {
         Flag::WalDir | Flag::Seed => Some(Harm::NewStore),
         Flag::From => Some(Harm::Always),
-        _ if !flag.has(Property::Tls) && !flag.has(Property::Protection) => None,
-        // A default value, or a switch that is off, protects nothing.
-        _ if value == flag.default_value() || value == "*" => None,
-        _ => match [value, own].map(|text| go::flags::boolean(text.as_bytes())) {
-            [Ok(false), _] | [Ok(true), Ok(true)] => None,
-            _ => Some(Harm::Always),
-        },
+        _ => loses_protection(flag, value, own).then_some(Harm::Always),
     }
+}
+
+fn loses_protection(flag: Flag, value: &str, own: &str) -> bool {
+    if !flag.has(Property::Tls) && !flag.has(Property::Protection) {
+        return false;
+    }
+    // A default value, or a switch that is off, protects nothing.
+    if value == flag.default_value() || value == "*" {
+        return false;
+    }
+    let switches = [value, own].map(|text| go::flags::boolean(text.as_bytes()));
+    !matches!(switches, [Ok(false), _] | [Ok(true), Ok(true)])
 }
 
 /// Ranks the most open of these listen URLs: TLS, then local plaintext, then any plaintext.
 fn exposure(urls: &str) -> u8 {
-    let rank = |url: &str| match url.split_once(':') {
-        Some(("https" | "unixs", _)) => 0,
-        _ if !is_tcp(url) || bind_ip(url).is_ok_and(|ip| ip.is_loopback()) => 1,
-        _ => 2,
-    };
-    urls.split(',').map(rank).max().unwrap_or_default()
+    urls.split(',').map(url_exposure).max().unwrap_or_default()
+}
+
+fn url_exposure(url: &str) -> u8 {
+    if url.starts_with("https:") || url.starts_with("unixs:") {
+        0
+    } else if !is_tcp(url) || bind_ip(url).is_ok_and(|ip| ip.is_loopback()) {
+        1
+    } else {
+        2
+    }
 }
 
 pub(crate) fn is_same_path(one: &Path, other: &Path) -> bool {
@@ -99,8 +121,8 @@ pub(super) fn flag_in_variable(name: &str) -> Option<Flag> {
     let mut flags =
         [Property::Directory, Property::Tls, Property::Protection].into_iter().flat_map(Flag::with);
     flags.find(|flag| {
-        strsim::damerau_levenshtein(&name, &letters(flag.name()))
-            <= usize::from(flag.name().len() > 4)
+        let max_distance = if flag.name().len() > 4 { 1 } else { 0 };
+        strsim::damerau_levenshtein(&name, &letters(flag.name())) <= max_distance
     })
 }
 

@@ -112,8 +112,10 @@ fn history(name: &str) -> Option<(i64, Legacy)> {
 /// may ignore its variable and its YAML key. Some keys came later than their flags, so `file_keys`
 /// has its own releases for them.
 pub(crate) fn first_release(flag: Flag) -> (i64, i64) {
+    if is_new_in_3_6(flag) {
+        return (6, 0);
+    }
     match flag {
-        _ if is_new_in_3_6(flag) => (6, 0),
         Flag::TlsMinVersion | Flag::TlsMaxVersion | Flag::ListenClientHttpUrls => (5, 8),
         Flag::MaxConcurrentStreams => (5, 5),
         Flag::BackendBboltFreelistType

@@ -85,26 +85,24 @@ fn from_file(
         _ => values.text(*flag) != *value,
     });
     let mut ignored = Vec::new();
-    let mut ignore = |values: &mut Values, source: String, flag: Option<Flag>, value: &str| {
-        let is_harmful = flag.is_some_and(|flag| {
-            let (file, line) = (path.display(), config_file::line_for(flag, value));
-            let text = format!(
-                "{source} is ignored, because the config file replaces flags and variables; \
-                 remove it, or put `{line}` into {file}"
-            );
-            values.ignore(flag, value, &text)
-        });
-        ignored.extend((!is_harmful).then_some(source));
-    };
     for (flag, value) in replaced {
-        ignore(&mut values, format!("--{flag}"), Some(flag), value);
+        let source = format!("--{flag}");
+        let is_harmful = note_replaced(&mut values, path, &source, flag, value);
+        if !is_harmful {
+            ignored.push(source);
+        }
     }
     for (name, value) in variables.iter().filter(|(_, value)| !value.is_empty()) {
-        let (name, value) = (name.to_string_lossy(), value.to_string_lossy());
+        let name = name.to_string_lossy();
+        let value = value.to_string_lossy();
         let value = value.trim().trim_matches(['"', '\'']);
         if environment::is_setting(&name) {
             let flag = environment::etcd_flag(&environment::flag_name(&name));
-            ignore(&mut values, name.into_owned(), flag, value);
+            let is_harmful =
+                flag.is_some_and(|flag| note_replaced(&mut values, path, &name, flag, value));
+            if !is_harmful {
+                ignored.push(name.into_owned());
+            }
         } else {
             environment::note_misspelling(&mut values, &name, value);
         }
@@ -117,6 +115,17 @@ fn from_file(
         ));
     }
     Ok(values)
+}
+
+/// Records that the config file replaces a setting, if that can do harm. Returns whether it can.
+fn note_replaced(values: &mut Values, file: &Path, source: &str, flag: Flag, value: &str) -> bool {
+    let line = config_file::line_for(flag, value);
+    let text = format!(
+        "{source} is ignored, because the config file replaces flags and variables; \
+         remove it, or put `{line}` into {}",
+        file.display()
+    );
+    values.ignore(flag, value, &text)
 }
 
 /// Fails if the config file would replace an access list from a flag or a variable.

@@ -23,13 +23,17 @@ pub(crate) fn is_setting(name: &str) -> bool {
 /// environment serves every server of a test run.
 pub(crate) fn read(values: &mut Values, variables: &[(OsString, OsString)]) -> Result<(), String> {
     for (variable, flag, rival) in VARIABLES {
-        let found = variables.iter().find(|(own, _)| own == variable);
-        let Some((_, raw)) = found.filter(|_| !values.is_set(flag)) else { continue };
+        if values.is_set(flag) {
+            continue;
+        }
+        let Some((_, raw)) = variables.iter().find(|(own, _)| own == variable) else { continue };
         let raw = raw.as_bytes();
         let invalid = |error| format!("invalid value {} for {variable}: {error}", quoted(raw));
         let value = values.unquote(variable, Some(flag), raw).map_err(invalid)?;
+        if value.is_empty() {
+            continue;
+        }
         match rival.filter(|&rival| values.is_set(rival)) {
-            _ if value.is_empty() => {}
             Some(rival) => values.warn(format!("ignoring {variable}: --{rival} is set")),
             None => values.set(flag, value).map_err(invalid)?,
         }

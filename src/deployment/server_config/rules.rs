@@ -103,8 +103,8 @@ struct Rotation {
 
 /// Returns `--election-timeout` in milliseconds.
 pub(crate) fn election_timeout(values: &Values) -> Result<u64, String> {
-    let (heartbeat, election) =
-        (values.uint(Flag::HeartbeatInterval), values.uint(Flag::ElectionTimeout));
+    let heartbeat = values.uint(Flag::HeartbeatInterval);
+    let election = values.uint(Flag::ElectionTimeout);
     for (flag, time) in [(Flag::HeartbeatInterval, heartbeat), (Flag::ElectionTimeout, election)] {
         if time == 0 {
             return Err(format!("--{flag} must be >0 (set to 0ms)"));
@@ -141,7 +141,10 @@ pub(crate) fn retention(values: &Values) -> Result<Option<Retention>, String> {
         ("", _) => return Err("undefined auto-compaction-mode".to_owned()),
         _ => return Err(format!("unknown auto-compaction-mode {}", quoted(mode.as_bytes()))),
     };
-    Ok((kept > 0).then(|| match mode {
+    if kept <= 0 {
+        return Ok(None);
+    }
+    Ok(Some(match mode {
         "periodic" => Retention::Time(GoDuration(kept).wait()),
         _ => Retention::Revisions(kept),
     }))
@@ -158,7 +161,8 @@ pub(crate) fn tls_protocol(values: &mut Values) -> Result<Protocol, String> {
     if !tls12 && !tls13 {
         return Err(format!("min version ({min}) is greater than max version ({max})"));
     }
-    let (mut cipher_suites, mut legacy) = (Vec::new(), Vec::new());
+    let mut cipher_suites = Vec::new();
+    let mut legacy = Vec::new();
     if values.is_set(Flag::CipherSuites) {
         if !tls12 {
             return Err("cipher suites cannot be configured when only TLS1.3 is enabled".to_owned());
@@ -166,7 +170,9 @@ pub(crate) fn tls_protocol(values: &mut Values) -> Result<Protocol, String> {
         for name in values.text(Flag::CipherSuites).split(',').map(str::trim) {
             let unknown = || format!("unexpected TLS cipher suite {}", quoted(name.as_bytes()));
             let suite = CipherSuite::from_name(name).ok_or_else(unknown)?;
-            legacy.extend((suite == CipherSuite::Legacy).then_some(name));
+            if suite == CipherSuite::Legacy {
+                legacy.push(name);
+            }
             cipher_suites.push(suite);
         }
     }
@@ -251,7 +257,8 @@ pub(crate) fn log_level(values: &Values) -> Option<Level> {
 
 /// Validates the format and the destinations of the log.
 pub(crate) fn check_log(values: &Values) -> Result<(), String> {
-    let (format, outputs) = (values.text(Flag::LogFormat), log_outputs(values));
+    let format = values.text(Flag::LogFormat);
+    let outputs = log_outputs(values);
     if !["", "json", "console"].contains(&format) {
         return Err(format!("unknown log format: {format}, supported values json, console"));
     }

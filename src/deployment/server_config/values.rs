@@ -112,10 +112,12 @@ impl Values {
     /// Records that `value` of `flag` does not apply, if that can do harm. Returns whether it can.
     pub(crate) fn ignore(&mut self, flag: Flag, value: &str, text: &str) -> bool {
         // `access_lists` has already rejected a list that is lost.
-        let harm = ignored::harm(self, flag, value).filter(|_| !ACCESS_LISTS.contains(&flag));
-        let is_harmful = harm.is_some();
-        self.ignored.extend(harm.map(|harm| Ignored { text: text.to_owned(), harm }));
-        is_harmful
+        if ACCESS_LISTS.contains(&flag) {
+            return false;
+        }
+        let Some(harm) = ignored::harm(self, flag, value) else { return false };
+        self.ignored.push(Ignored { text: text.to_owned(), harm });
+        true
     }
 
     /// Removes literal quotes and a trailing carriage return from the value of `flag`.
@@ -258,17 +260,17 @@ fn urls(list: &str) -> Result<String, String> {
 
 /// Like [`urls`], but also accepts what a browser sends. That can lack a port, or have any scheme.
 fn origins(list: &str) -> Result<String, String> {
-    let is_origin = |text: &str| {
-        let is_word =
-            |word: &str| !word.is_empty() && !word.contains(['/', '?', '#', '@', '*', ' ']);
-        text == "null"
-            || text.split_once("://").is_some_and(|(scheme, host)| is_word(scheme) && is_word(host))
-    };
     let origin = |text: &str| match urls(text) {
         Err(_) if is_origin(text.trim()) => Ok(text.trim().to_owned()),
         url => url,
     };
     Ok(list.split(',').map(origin).collect::<Result<Vec<_>, _>>()?.join(","))
+}
+
+fn is_origin(text: &str) -> bool {
+    let is_word = |word: &str| !word.is_empty() && !word.contains(['/', '?', '#', '@', '*', ' ']);
+    text == "null"
+        || text.split_once("://").is_some_and(|(scheme, host)| is_word(scheme) && is_word(host))
 }
 
 fn one_of(values: &[&str], value: &str) -> Result<(), String> {

@@ -34,7 +34,7 @@ impl Absence {
 }
 
 fn explain(clues: Clues, has_error: bool) -> Diagnostic {
-    if let Some(directory) = clues.data_dir.filter(|_| !has_error) {
+    if !has_error && let Some(directory) = clues.data_dir {
         let text = format!("{} is a data directory, not a server log", directory.display());
         return Diagnostic::new(text)
             .hint(format_args!("print its WAL with `ek-dump-logs {}`", quote_path(&directory)));
@@ -46,20 +46,22 @@ fn explain(clues: Clues, has_error: bool) -> Diagnostic {
         text += &format!(" ({too_long} skipped for exceeding {} MiB)", MAX_LINE_BYTES >> 20);
     }
     let skipped = clues.skipped.into_iter().min_by_key(|it| it.hints.is_empty());
-    let hint = if clues.has_proxy {
+    let mut hints = Vec::new();
+    if clues.has_proxy {
         text += "; this is the log of a proxy";
-        Some(WHERE)
+        hints.push(WHERE);
     } else if clues.client_errors.is_some() {
         text += "; this looks like the log of an etcd client";
-        Some(WHERE)
-    } else {
-        (skipped.is_none() && !has_error).then_some(
+        hints.push(WHERE);
+    } else if skipped.is_none() && !has_error {
+        hints.push(
             "pass etcd's stderr, as from `journalctl -u etcd`, `kubectl logs POD` or `docker logs \
              NAME 2>&1`",
-        )
-    };
-    let never_ran = "if this is the log of etcd's unit or container, it failed before etcd ran";
-    let hints = hint.into_iter().chain((has_error && !clues.has_proxy).then_some(never_ran));
+        );
+    }
+    if has_error && !clues.has_proxy {
+        hints.push("if this is the log of etcd's unit or container, it failed before etcd ran");
+    }
     match skipped {
         Some(skipped) if other == 0 => skipped,
         Some(skipped) => Diagnostic::new(text).hints(hints).join(skipped),

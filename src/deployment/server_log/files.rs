@@ -96,9 +96,10 @@ impl LogReader {
     ) -> Result<(), Error> {
         let mut files = Vec::new();
         for path in paths {
-            match path.is_dir() {
-                true => self.list(path, &mut files).map_err(|it| read_error(path, it))?,
-                false => files.push(path.clone()),
+            if path.is_dir() {
+                self.list(path, &mut files).map_err(|error| read_error(path, error))?;
+            } else {
+                files.push(path.clone());
             }
         }
         // The kubelet links to each log from a second directory.
@@ -120,8 +121,11 @@ impl LogReader {
             }
             match File::open(path) {
                 Ok(file) => {
-                    let (name, mut input) = (path.to_string_lossy(), Metered(file, &mut advance));
-                    self.named.extend(paths.contains(path).then(|| name.to_string()));
+                    let name = path.to_string_lossy();
+                    let mut input = Metered(file, &mut advance);
+                    if paths.contains(path) {
+                        self.named.insert(name.to_string());
+                    }
                     self.read_nested(&name, &mut input, 0, &mut self.archives.clone());
                 }
                 Err(error) if paths.contains(path) => return Err(read_error(path, error)),
@@ -222,7 +226,9 @@ impl LogReader {
     pub(crate) fn finish_requests(mut self) -> Result<RequestReport, Error> {
         let requests = self.collector.requests.take().unwrap_or_default();
         let mut notes = Vec::from_iter(self.skipped.iter().map(Diagnostic::to_line));
-        notes.extend(self.collector.lacks_zone.then(|| NO_ZONE.to_owned()));
+        if self.collector.lacks_zone {
+            notes.push(NO_ZONE.to_owned());
+        }
         if let lines @ 1.. = self.collector.lines.too_long {
             notes.push(format!("skipped {} of over 1 MiB", count(lines, "line")));
         }
@@ -257,7 +263,8 @@ impl LogReader {
         let client_errors = starters.client_errors.take();
         let starter_errors = starters.finish(options, |file| self.named.contains(file));
         if lines.etcd == 0 || roster.members.is_empty() {
-            let (skipped, data_dir) = (self.skipped, self.data_dir);
+            let skipped = self.skipped;
+            let data_dir = self.data_dir;
             let clues = Clues { lines, skipped, data_dir, has_proxy, client_errors };
             return Err(Error::NoRecords(Absence::new(clues, starter_errors)));
         }
@@ -350,8 +357,11 @@ impl<R: Read, F: FnMut(u64)> Read for Metered<R, F> {
 
 /// Returns whether `path` is a regular file that starts with mostly etcd's records.
 pub(crate) fn is_server_log(path: &Path) -> bool {
-    let file = path.is_file().then(|| File::open(path).ok()).flatten();
-    let Some(Ok(Content::Text(text))) = file.map(open_text) else { return false };
+    if !path.is_file() {
+        return false;
+    }
+    let Ok(file) = File::open(path) else { return false };
+    let Ok(Content::Text(text)) = open_text(file) else { return false };
     let mut reader = LogReader::new(Options::new(Time(0)));
     reader.read("", text.take(BUFFER_BYTES as u64));
     reader.collector.lines.etcd > reader.collector.lines.other

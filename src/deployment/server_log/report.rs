@@ -131,7 +131,8 @@ impl Span {
     /// Adds a record of the same file.
     pub(super) fn add(&mut self, time: Time, line: u64) {
         if time < self.first {
-            (self.first, self.line) = (time, line);
+            self.first = time;
+            self.line = line;
         }
         self.last = self.last.max(time);
         self.count += 1;
@@ -139,7 +140,9 @@ impl Span {
 
     pub(super) fn merge(&mut self, other: &Self) {
         if other.first < self.first {
-            (self.first, self.file, self.line) = (other.first, other.file.clone(), other.line);
+            self.first = other.first;
+            self.file = other.file.clone();
+            self.line = other.line;
         }
         self.last = self.last.max(other.last);
         self.count += other.count;

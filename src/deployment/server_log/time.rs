@@ -102,7 +102,8 @@ impl Stamp {
         }
         let (month, rest) = text.split_once(' ')?;
         let (day, rest) = rest.trim_start().split_once(' ')?;
-        let (day, (clock, rest)) = (day.parse().ok()?, split_clock(rest)?);
+        let day = day.parse().ok()?;
+        let (clock, rest) = split_clock(rest)?;
         Some((Self::Yearless { month: month_number(month).unwrap_or(0), day, clock }, rest))
     }
 

@@ -69,7 +69,8 @@ impl CfgVariables {
     /// Overrides the settings of the other variables, or those of the config file.
     pub(crate) fn apply(&self, values: &mut Values) -> Result<(), String> {
         for (name, raw) in &self.0 {
-            let (key, raw) = (key_of(name), raw.as_bytes());
+            let key = key_of(name);
+            let raw = raw.as_bytes();
             let invalid = |error| format!("invalid value {} for {name}: {error}", quoted(raw));
             if let Some(flag) = flag_of(name) {
                 let value = values.unquote(name, Some(flag), raw).map_err(invalid)?;

@@ -82,7 +82,9 @@ fn choose_data_dir(
     let mut candidates = vec![own.clone()];
     candidates.extend(bitnami.iter().map(PathBuf::from));
     // etcd's older images resolve a relative path in the root directory.
-    candidates.extend(own.is_relative().then(|| Path::new("/").join(&own)));
+    if own.is_relative() {
+        candidates.push(Path::new("/").join(&own));
+    }
     let earlier = [plain.to_owned(), Path::new("/").join(plain)];
     candidates.extend(earlier.into_iter().filter(|it| files.has_store(it)));
     // The first of several equal candidates wins.

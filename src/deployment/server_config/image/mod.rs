@@ -36,9 +36,12 @@ impl OwnImage {
     /// Reads the variables that the Containerfile sets. Returns `None` for any other image.
     pub(crate) fn from_variables(variable: impl Fn(&str) -> Option<String>) -> Option<Self> {
         let [host, drop_in] = [default_host::VARIABLE, drop_in::VARIABLE].map(&variable);
+        if host.is_none() && drop_in.is_none() {
+            return None;
+        }
         let has = |name: &str| variable(name).is_some_and(|value| !value.is_empty());
         let logins = [bitnami::ROOT_PASSWORD, bitnami::ALLOW_NONE];
-        (host.is_some() || drop_in.is_some()).then(|| Self {
+        Some(Self {
             default_host: host.filter(|host| !host.is_empty()),
             is_drop_in: drop_in.is_some_and(|value| !["", "0", "false"].contains(&&*value)),
             has_bitnami_login: logins.iter().any(|name| has(name) || has(&format!("{name}_FILE"))),

@@ -39,7 +39,8 @@ pub(crate) fn read(record: &Record<'_>, known: Option<&Match<'_>>, writers: &mut
         Start(_) | ForceNewCluster | Ready | Symptom(CauseId::NotJoined, _) => {
             let [id, cluster, Value(attributes)] =
                 known.get(["local-member-id", "cluster-id", "local-member-attributes"]);
-            (claim.id, claim.cluster) = (id.id(), Value(cluster.0.trim_end()).id());
+            claim.id = id.id();
+            claim.cluster = Value(cluster.0.trim_end()).id();
             let name =
                 attributes.strip_prefix("{Name:").and_then(|it| split_at(it, " ClientURLs:"));
             claim.set_name(Value(name.unwrap_or_default().0));

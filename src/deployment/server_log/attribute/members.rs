@@ -123,9 +123,12 @@ impl<'w> Resolver<'w> {
                 own_names.entry(id).or_default().insert(name);
             }
         }
-        let authors = parts.iter().map(|part| match is_mixed(part) {
-            true => Some(part.origin.unknown()),
-            false => part.name.clone().map(Author::Member),
+        let authors = parts.iter().map(|part| {
+            if is_mixed(part) {
+                Some(part.origin.unknown())
+            } else {
+                part.name.clone().map(Author::Member)
+            }
         });
         Self { writers, parts, summaries, authors: authors.collect(), own_names }
     }
@@ -181,14 +184,19 @@ impl<'w> Resolver<'w> {
         let has_one_id = only(relatives.iter().flat_map(|it| &self.summaries[*it].ids)).is_some();
         for &index in relatives {
             let (Some(id), None) = (parts[index].id, &self.authors[index]) else { continue };
-            let name = self.logged_name(id).or_else(|| {
+            let mut name = self.logged_name(id);
+            if name.is_none() && has_one_id {
+                let source = parts[index].origin.source.as_str();
                 // A start that fails early logs a name, but no ID.
-                let name = only_name.filter(|_| !self.has_concurrent(index, &named));
-                let source = Some(&*parts[index].origin.source).filter(|it| !it.is_empty());
-                let name = name.or(source).filter(|_| has_one_id)?;
-                self.own_names.entry(id).or_default().insert(name);
-                Some(name)
-            });
+                if only_name.is_some() && !self.has_concurrent(index, &named) {
+                    name = only_name;
+                } else if !source.is_empty() {
+                    name = Some(source);
+                }
+                if let Some(name) = name {
+                    self.own_names.entry(id).or_default().insert(name);
+                }
+            }
             self.authors[index] = name.map(|name| Author::Member(name.to_owned()));
         }
     }
@@ -217,13 +225,26 @@ impl<'w> Resolver<'w> {
     fn name_by_relatives(&mut self, relatives: &[usize]) {
         let (decided, open): (Vec<usize>, Vec<usize>) =
             relatives.iter().partition(|it| self.authors[**it].is_some());
+        if decided.is_empty() {
+            return;
+        }
         let author = only(decided.iter().filter_map(|it| self.authors[*it].clone()));
-        for index in open.into_iter().filter(|_| !decided.is_empty()) {
+        for index in open {
             let origin = &self.parts[index].origin;
             let is_proven = !origin.source.is_empty() || !self.has_concurrent(index, &decided);
-            let author = author.clone().filter(|_| is_proven);
-            self.authors[index] = Some(author.unwrap_or_else(|| origin.unknown()));
+            self.authors[index] = Some(match &author {
+                Some(author) if is_proven => author.clone(),
+                _ => origin.unknown(),
+            });
         }
+    }
+
+    /// Returns whether consecutive parts of a log have different IDs, and ran at the same time.
+    fn has_concurrent_ids(&self, log: &[usize]) -> bool {
+        let mut summaries = Vec::from_iter(log.iter().map(|part| &self.summaries[*part]));
+        summaries.retain(|summary| !summary.ids.is_empty());
+        summaries.sort_by_key(|summary| summary.times);
+        summaries.windows(2).any(|pair| pair[0].runs_beside(pair[1]))
     }
 
     /// Gives longer names to different members of one name, such as `default` or `etcd-0`.
@@ -231,13 +252,7 @@ impl<'w> Resolver<'w> {
         let parts = self.parts;
         let renamed = |label: &str| Author::Member(format!("{name} ({label})"));
         let logs = group(namesakes.iter().copied(), |it| parts[it].origin.log());
-        let is_joined = |log: &Vec<usize>| {
-            let mut own = Vec::from_iter(log.iter().map(|it| &self.summaries[*it]));
-            own.retain(|it| !it.ids.is_empty());
-            own.sort_by_key(|it| it.times);
-            own.windows(2).any(|it| it[0].runs_beside(it[1]))
-        };
-        if logs.values().any(is_joined) {
+        if logs.values().any(|log| self.has_concurrent_ids(log)) {
             for &index in namesakes {
                 let author = parts[index].id.map(|id| renamed(&Id(id).to_string()));
                 self.authors[index] = Some(author.unwrap_or_else(|| parts[index].origin.unknown()));
@@ -288,9 +303,10 @@ impl<'w> Resolver<'w> {
     fn author(&self, writer: &Writer, names: &BTreeMap<u64, String>) -> Author {
         let Writer { part, claim, .. } = writer;
         let is_mixed = self.writers.mixed_streams.contains(&self.parts[*part].origin.stream);
-        let claimed = claim.name.as_ref().or_else(|| names.get(&claim.id?)).filter(|_| is_mixed);
-        let author = claimed.cloned().map(Author::Member).or_else(|| self.authors[*part].clone());
-        author.unwrap_or_else(|| self.parts[*part].origin.unknown())
+        if is_mixed && let Some(name) = claim.name.as_ref().or_else(|| names.get(&claim.id?)) {
+            return Author::Member(name.clone());
+        }
+        self.authors[*part].clone().unwrap_or_else(|| self.parts[*part].origin.unknown())
     }
 }
 

@@ -80,7 +80,9 @@ impl Roster {
             own.retain(|it| writers[*it].times.is_some());
             own.sort_by_key(|it| writers[*it].times.map(|times| times.1));
             roster.members.push(member(name, all, &own));
-            roster.known += usize::from(matches!(author, Author::Member(_)));
+            if matches!(author, Author::Member(_)) {
+                roster.known += 1;
+            }
         }
         roster
     }
@@ -96,12 +98,10 @@ impl Roster {
 
     /// Returns whether all `hosts` belong to members, and one of them to the member `id`.
     pub(crate) fn are_peer_hosts(&self, hosts: &[String], id: u64) -> bool {
-        let is_peer = |host: &String| self.addresses.values().any(|it| host_of(it) == host);
-        hosts.iter().all(is_peer)
-            && self
-                .addresses
-                .get(&id)
-                .is_some_and(|it| hosts.iter().any(|host| host == host_of(it)))
+        let Some(own) = self.addresses.get(&id) else { return false };
+        let is_peer =
+            |host: &String| self.addresses.values().any(|address| host_of(address) == host);
+        hosts.iter().all(is_peer) && hosts.iter().any(|host| host == host_of(own))
     }
 
     pub(crate) fn is_same(&self, a: u64, b: u64) -> bool {

@@ -142,13 +142,13 @@ impl Writers {
     }
 
     fn add_part(&mut self, origin: Arc<Origin>, run: usize) -> Cursor {
-        let (part, writer) = (self.parts.len(), self.writers.len());
-        let (name, id) = (None, None);
+        let part = self.parts.len();
+        let writer = self.writers.len();
         self.parts.push(Part {
             origin,
             run,
-            name,
-            id,
+            name: None,
+            id: None,
             is_proxy: false,
             records: 0,
             grpc_records: 0,
@@ -205,7 +205,8 @@ impl Writers {
 
     /// Notes a record of a start. The new process can have another name and ID.
     pub(crate) fn start(&mut self, cursor: &mut Cursor, claim: &Claim, time: Time) {
-        (cursor.id, cursor.has_exited) = (None, false);
+        cursor.id = None;
+        cursor.has_exited = false;
         if claim.name.is_none() {
             return;
         }
@@ -216,7 +217,8 @@ impl Writers {
             }
             let clocks = cursor.clocks;
             self.split(cursor, run);
-            (cursor.clocks, cursor.earlier_id) = (clocks, id);
+            cursor.clocks = clocks;
+            cursor.earlier_id = id;
         }
         cursor.starting_since = Some(time);
     }
@@ -251,7 +253,8 @@ impl Writers {
     }
 
     fn find_or_add(&mut self, part: usize, claim: Claim, copy_of: Option<usize>) -> Option<usize> {
-        let (key, next) = ((part, claim, copy_of), self.writers.len());
+        let key = (part, claim, copy_of);
+        let next = self.writers.len();
         let found = self.index.get(&key).copied();
         if found.is_some() || next >= MAX_ENTRIES {
             return found;
@@ -264,8 +267,8 @@ impl Writers {
     /// Reads the value of `--initial-cluster`.
     pub(crate) fn add_names(&mut self, list: &str) {
         for (name, url) in initial_cluster::entries(list) {
-            if let Some(address) =
-                url.and_then(address_of).filter(|_| self.names_by_address.len() < MAX_ENTRIES)
+            if self.names_by_address.len() < MAX_ENTRIES
+                && let Some(address) = url.and_then(address_of)
             {
                 let name = Value(truncate(name, MAX_NAME_BYTES)).text();
                 self.names_by_address.insert(address.to_owned(), name.into_owned());

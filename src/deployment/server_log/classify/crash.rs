@@ -84,7 +84,9 @@ impl Crash {
             self.names_etcd |= text.contains("etcd [flags]");
         } else if is_stack_line(text) {
             let has = |names: [&str; 2]| names.iter().any(|name| text.contains(name));
-            self.goroutines += u64::from(text.starts_with("goroutine "));
+            if text.starts_with("goroutine ") {
+                self.goroutines += 1;
+            }
             self.has_trace |= text.contains(".go:") && !text.contains("runtime/");
             self.names_etcd |= has(["/etcdserver", "/etcdmain"])
                 || has(["go.etcd.io/", "/etcd/"])
@@ -98,15 +100,18 @@ impl Crash {
     }
 
     pub(crate) fn kind(&self) -> CauseId {
-        match CauseId::of_exit(&self.text) {
-            _ if !self.is_panic() => CauseId::InvalidSettings,
-            // etcd used a transaction after its end, which says nothing about the file.
-            kind if self.text.contains("tx closed") => kind,
-            CauseId::UnknownFatal if self.in_bbolt && !is_signal(&self.text) => {
-                CauseId::DamagedDatabase
-            }
-            kind => kind,
+        if !self.is_panic() {
+            return CauseId::InvalidSettings;
         }
+        let kind = CauseId::of_exit(&self.text);
+        // etcd used a transaction after its end, which says nothing about the file.
+        if self.text.contains("tx closed") {
+            return kind;
+        }
+        if kind == CauseId::UnknownFatal && self.in_bbolt && !is_signal(&self.text) {
+            return CauseId::DamagedDatabase;
+        }
+        kind
     }
 
     /// `follows_etcd` means that the previous line with this prefix was etcd's.

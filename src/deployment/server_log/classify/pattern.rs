@@ -27,7 +27,8 @@ static PATTERNS: LazyLock<[Vec<Pattern>; 256]> = LazyLock::new(|| {
         let start = parts.next().unwrap_or_default();
         let steps: Vec<_> = parts.filter_map(|part| part.split_once('}')).collect();
         assert!(steps.len() <= MAX_CAPTURES, "{text}");
-        let (starts_with_id, is_exact) = (text.starts_with(OWN_ID), text.ends_with('$'));
+        let starts_with_id = text.starts_with(OWN_ID);
+        let is_exact = text.ends_with('$');
         let index = bucket(start).expect("a pattern starts with four bytes of text");
         buckets[index].push(Pattern { starts_with_id, start, steps, is_exact, meaning });
     }
@@ -52,7 +53,8 @@ impl Pattern {
 
 /// Like `str::split_once`, whose setup costs more than a search of a short text.
 pub(crate) fn split_at<'a>(text: &'a str, separator: &str) -> Option<(&'a str, &'a str)> {
-    let (bytes, wanted) = (text.as_bytes(), separator.as_bytes());
+    let bytes = text.as_bytes();
+    let wanted = separator.as_bytes();
     let at =
         memchr::memchr_iter(*wanted.first()?, bytes).find(|at| bytes[*at..].starts_with(wanted))?;
     Some((&text[..at], &text[at + wanted.len()..]))
@@ -79,13 +81,15 @@ impl<'a> Match<'a> {
         };
         PATTERNS[bucket(message)?].iter().find_map(|pattern| {
             let captures = pattern.capture(message)?;
+            if pattern.starts_with_id != own_id.is_some() {
+                return None;
+            }
             let meaning = match pattern.meaning {
-                _ if pattern.starts_with_id != own_id.is_some() => return None,
                 Meaning::BareExit(source) if record.format == Format::Bare => Meaning::Exit(source),
-                Meaning::BareExit(_) => return None,
-                Meaning::HarmlessIf(error, name) => {
-                    record.error_text().contains(error).then_some(Meaning::Harmless(name))?
+                Meaning::HarmlessIf(error, name) if record.error_text().contains(error) => {
+                    Meaning::Harmless(name)
                 }
+                Meaning::BareExit(_) | Meaning::HarmlessIf(..) => return None,
                 meaning => meaning,
             };
             let fields = record.fields.clone();

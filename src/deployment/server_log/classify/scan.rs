@@ -32,7 +32,8 @@ struct Clock {
 impl Clock {
     /// Uses the first record, so that the lines before it get its year and zone.
     fn of_head(head: &[u8]) -> Self {
-        let (mut anchor, mut unwrapper) = (None, Unwrapper::default());
+        let mut anchor = None;
+        let mut unwrapper = Unwrapper::default();
         for line in head.split(|byte| *byte == b'\n') {
             unwrapper.line(Line::Text(&String::from_utf8_lossy(line)), &mut |prefix, content| {
                 if let Content::Record(record) = content
@@ -143,13 +144,21 @@ impl Scanner<'_> {
                 let (prefix, text) = self.split_source(prefix, text);
                 self.text(prefix, text.trim())
             }
-            Content::Markup => return self.collector.lines.other += 1,
-            Content::TooLong => return self.collector.lines.too_long += 1,
+            Content::Markup => {
+                self.collector.lines.other += 1;
+                return;
+            }
+            Content::TooLong => {
+                self.collector.lines.too_long += 1;
+                return;
+            }
         };
         if !is_counted {
             self.collector.lines.other += 1;
             // Behind a prefix, such a line still comes from the process that runs etcd.
-            if let Some(index) = self.find(prefix).filter(|_| prefix.source.is_empty()) {
+            if prefix.source.is_empty()
+                && let Some(index) = self.find(prefix)
+            {
                 self.programs[index].follows_etcd = false;
             }
         }
@@ -212,26 +221,15 @@ impl Scanner<'_> {
             return false;
         }
         let known = Match::find(record);
-        let is_distinctive = |it: &Match<'_>| !it.meaning.is_generic() || it.own_id.is_some();
-        let is_etcds = match (record.format, &known) {
-            (Format::Bare, _) if !prefix.program.is_empty() => prefix.program == "etcd",
-            _ if known.as_ref().is_some_and(is_distinctive) => true,
-            (Format::Bare, Some(_)) => {
-                record.message.starts_with("etcd Version:")
-                    || CauseId::of_exit(record.message).is_in(Group::Data)
-                    || self.find(prefix).is_some_and(|it| self.programs[it].stream.is_bare)
-            }
-            // `ekd` logs a flag error without a caller.
-            (_, Some(_)) if record.caller.is_empty() => record.time.is_some(),
-            _ => record.has_server_caller(),
-        };
+        let is_etcds = self.is_from_etcd(prefix, record, known.as_ref());
         if is_etcds {
             let index = self.find_or_add(prefix);
             let program = &mut self.programs[index];
             if program.crash.is_some() && (record.format != Format::Bare || known.is_some()) {
                 program.finish_crash(self.collector);
             }
-            (program.follows_etcd, program.has_records) = (true, true);
+            program.follows_etcd = true;
+            program.has_records = true;
             self.collector.starters.record(prefix.source);
             program.line = prefix.line;
             let time = program.clock.time_of(record, prefix.stamp, self.collector.options.now);
@@ -245,14 +243,41 @@ impl Scanner<'_> {
         is_etcds
     }
 
+    /// `known` is the known message that the record matches.
+    fn is_from_etcd(
+        &self,
+        prefix: Prefix<'_>,
+        record: &Record<'_>,
+        known: Option<&Match<'_>>,
+    ) -> bool {
+        let is_bare = record.format == Format::Bare;
+        if is_bare && !prefix.program.is_empty() {
+            return prefix.program == "etcd";
+        }
+        let Some(known) = known else { return record.has_server_caller() };
+        let is_distinctive = !known.meaning.is_generic() || known.own_id.is_some();
+        if is_distinctive {
+            return true;
+        }
+        if is_bare {
+            return record.message.starts_with("etcd Version:")
+                || CauseId::of_exit(record.message).is_in(Group::Data)
+                || self.find(prefix).is_some_and(|index| self.programs[index].stream.is_bare);
+        }
+        // `ekd` logs a flag error without a caller.
+        if record.caller.is_empty() { record.time.is_some() } else { record.has_server_caller() }
+    }
+
     fn request(&mut self, prefix: Prefix<'_>, record: &Record<'_>) {
         let index = self.find_or_add(prefix);
-        let (program, options) = (&mut self.programs[index], self.collector.options);
+        let program = &mut self.programs[index];
+        let options = self.collector.options;
         let time = program.clock.time_of(record, prefix.stamp, options.now);
         let is_sampled = program.request_rate.reaches_limit(record, time);
         self.collector.lines.etcd += 1;
         self.collector.lacks_zone |= record.format == Format::Capnslog;
-        if let Some(requests) = self.collector.requests.as_mut().filter(|_| options.contains(time))
+        if options.contains(time)
+            && let Some(requests) = &mut self.collector.requests
         {
             requests.add(record, time, is_sampled);
         }
@@ -296,8 +321,8 @@ impl Scanner<'_> {
     fn embedder_exit(&mut self, prefix: Prefix<'_>, message: &str) {
         let Some(program) = self.find(prefix).map(|it| &mut self.programs[it]) else { return };
         if program.stream.is_embedded || program.has_records && !program.name.is_empty() {
-            let (kind, detail) =
-                (CauseId::of_exit(message), Excerpt::new(message, Origin::Unknown));
+            let kind = CauseId::of_exit(message);
+            let detail = Excerpt::new(message, Origin::Unknown);
             let exit = Fact::Exit(Exit { kind, source: ExitSource::Starter, detail });
             let time = program.clock.estimate(prefix.stamp, self.collector.options.now);
             program.line = prefix.line;
@@ -314,7 +339,9 @@ impl Scanner<'_> {
         }
         // The console format prints a stack trace after an error.
         let is_trace = program.follows_etcd && is_stack_line(text);
-        self.collector.lines.etcd += u64::from(is_trace);
+        if is_trace {
+            self.collector.lines.etcd += 1;
+        }
         is_trace
     }
 

@@ -150,8 +150,11 @@ impl Starters {
         // Bitnami's scripts put the product's name before the time.
         let is_script = matches!(text.as_bytes(), [b'e', b't', b'c', b'd', b' ', _, _, b':', ..]);
         source.runs_etcd |= is_distribution || is_script;
-        source.later_lines += u64::from(is_starter);
-        let (fatal, is_error) = (fatal_message(text), ERROR.is_match(text));
+        if is_starter {
+            source.later_lines += 1;
+        }
+        let fatal = fatal_message(text);
+        let is_error = ERROR.is_match(text);
         if is_error && prefix.program != "etcd" && CLIENT.is_match(text) {
             add(&mut source.client_errors, span());
         }
@@ -160,17 +163,19 @@ impl Starters {
         if is_script && text.contains(" INFO ") {
             source.error.take_if(|it| it.text.contains(" WARN "));
         }
-        let is_final = is_error && !SURVIVED.is_match(text)
-            || is_script
-                && text.contains(" WARN ")
-                && source.error.as_ref().is_none_or(|it| it.text.contains(" WARN "));
-        match fatal.as_deref().or(is_final.then_some(text)) {
-            Some(text) if is_starter && (fatal.is_some() || !is_distribution) => {
-                self.has_error = true;
-                source.fail(error(text))
-            }
-            Some(text) if prefix.program != "systemd" => source.suspect = Some(error(text)),
-            _ => {}
+        let may_be_waiting = is_script
+            && text.contains(" WARN ")
+            && source.error.as_ref().is_none_or(|earlier| earlier.text.contains(" WARN "));
+        let is_final = is_error && !SURVIVED.is_match(text) || may_be_waiting;
+        if fatal.is_none() && !is_final {
+            return;
+        }
+        let text = fatal.as_deref().unwrap_or(text);
+        if is_starter && (fatal.is_some() || !is_distribution) {
+            self.has_error = true;
+            source.fail(error(text));
+        } else if prefix.program != "systemd" {
+            source.suspect = Some(error(text));
         }
     }
 
@@ -186,7 +191,7 @@ impl Starters {
         self.has_error = false;
         for (name, source) in std::mem::take(&mut self.sources) {
             let runs_etcd = source.runs_etcd || has_etcd(&name) || is_named_after_etcd(file, &name);
-            if let Some(span) = source.client_errors.filter(|_| !runs_etcd) {
+            if !runs_etcd && let Some(span) = source.client_errors {
                 add(&mut self.client_errors, span);
             }
             let list = if runs_etcd { &mut self.errors } else { &mut self.unrelated };
@@ -228,7 +233,9 @@ impl Source {
         // An export can have the newest line first.
         let is_newer = |it: &RawError| !it.span.last.since(error.span.last).is_zero();
         if !self.error.as_ref().is_some_and(is_newer) {
-            (self.error, self.later_lines, self.is_retried) = (Some(error), 0, false);
+            self.error = Some(error);
+            self.later_lines = 0;
+            self.is_retried = false;
         }
     }
 
@@ -243,10 +250,14 @@ impl Source {
         if is_result && self.error.is_some() {
             self.is_retried = true;
         } else if is_first && (is_exit || ERROR.is_match(message)) {
-            let is_near = |it: &RawError| it.span.line + MAX_LINES_TO_STATUS >= error.span.line;
-            let suspect =
-                self.suspect.take().filter(is_near).filter(|_| message.contains("=exited"));
-            self.fail(suspect.unwrap_or(RawError { is_status: is_exit || is_result, ..error }));
+            if let Some(suspect) = self.suspect.take()
+                && suspect.span.line + MAX_LINES_TO_STATUS >= error.span.line
+                && message.contains("=exited")
+            {
+                self.fail(suspect);
+            } else {
+                self.fail(RawError { is_status: is_exit || is_result, ..error });
+            }
         }
     }
 }

@@ -95,7 +95,8 @@ impl Collector {
 
     /// Takes an exit or a stop that is not one of etcd's records.
     pub(crate) fn end(&mut self, stream: &mut Stream, fact: Fact, time: Time, line: u64) {
-        (stream.cursor.has_exited, stream.cursor.starting_since) = (true, None);
+        stream.cursor.has_exited = true;
+        stream.cursor.starting_since = None;
         self.writers.saw(stream.cursor.writer, time);
         self.marks.push(stream.place(time, line), fact);
     }
@@ -111,7 +112,9 @@ impl Collector {
         let fields = record.fields.0.trim_ascii_end();
         let is_cut = !fields.is_empty() && !fields.ends_with('}');
         self.lines.etcd += 1;
-        self.lines.cut += u64::from(is_cut);
+        if is_cut {
+            self.lines.cut += 1;
+        }
         self.lacks_zone |= matches!(record.format, Format::Capnslog | Format::Raft);
         let known = known.filter(|it| it.meaning != Meaning::Name || stream.awaits_name);
         let meaning = known.map(|known| known.meaning);
@@ -125,13 +128,18 @@ impl Collector {
         }
         let exit = match meaning {
             Some(Meaning::Exit(source)) => Some(source),
-            _ if record.level == Level::Fatal => Some(ExitSource::Record),
-            Some(Meaning::Nothing | Meaning::Routine) => return,
-            None if record.level == Level::Info => return,
-            _ => None,
+            _ => (record.level == Level::Fatal).then_some(ExitSource::Record),
         };
+        let is_routine = match meaning {
+            Some(meaning) => matches!(meaning, Meaning::Nothing | Meaning::Routine),
+            None => record.level == Level::Info,
+        };
+        if is_routine && exit.is_none() {
+            return;
+        }
         if exit.is_some() {
-            (stream.cursor.has_exited, stream.cursor.starting_since) = (true, None);
+            stream.cursor.has_exited = true;
+            stream.cursor.starting_since = None;
         }
         let place = Place { writer, ..stream.place(time, line) };
         let counted =
@@ -145,15 +153,17 @@ impl Collector {
             let harmless = harmless_name(known, stream.cursor.is_restarting == Some(true));
             // Facts outside `--since` and `--until` still explain those inside.
             self.add_facts(place, record, known, harmless.is_some());
-            if let Some(name) = harmless.filter(|_| is_selected) {
+            if is_selected && let Some(name) = harmless {
                 return self.count_harmless(counted, record, name);
             }
             if is_selected || known.meaning.is_alarm() && !self.options.is_late(time) {
                 has_rule = self.count(counted, record, known, is_cut);
             }
         }
+        if has_rule || !is_selected {
+            return;
+        }
         match (meaning, stream.cursor.is_restarting) {
-            _ if has_rule || !is_selected => {}
             (Some(Meaning::HarmlessInRestart(_)), None) => {
                 self.warnings.add_provisional(counted, record);
             }
@@ -200,17 +210,21 @@ impl Collector {
                 stream.is_embedded = record.fields.0.contains("/server/db/etcd");
             }
             Some(Meaning::Ready) => {
-                (cursor.starting_since, cursor.is_restarting) = (None, Some(false));
+                cursor.starting_since = None;
+                cursor.is_restarting = Some(false);
                 self.starters.ready(self.writers.parts[cursor.part].origin.log(), time);
             }
             Some(Meaning::Signal | Meaning::Closing) => {
-                (cursor.starting_since, cursor.is_restarting) = (None, Some(true));
+                cursor.starting_since = None;
+                cursor.is_restarting = Some(true);
             }
             _ => {}
         }
         let part = &mut self.writers.parts[cursor.part];
         part.records += 1;
-        part.grpc_records += u64::from(record.caller.starts_with("zapgrpc/"));
+        if record.caller.starts_with("zapgrpc/") {
+            part.grpc_records += 1;
+        }
         let writer = self.writers.claim(cursor, claim);
         self.writers.saw(writer, time);
         writer
@@ -356,9 +370,8 @@ impl Collector {
         let on_client_port = record.message.ends_with("client endpoint");
         // Older versions do not name the port, so this is either a probe or a client's mistake.
         if !on_client_port && error.0.contains(NO_CERTIFICATE) {
-            let (message, format) =
-                ("rejected a client or a probe without a certificate", Format::Zap);
-            self.warnings.add(place, &Record { message, format, ..Record::default() });
+            let message = "rejected a client or a probe without a certificate";
+            self.warnings.add(place, &Record { message, format: Format::Zap, ..Record::default() });
             return;
         }
         let kind = match CauseId::of_tls(error.0) {
@@ -399,7 +412,7 @@ fn describe(symptom: &mut Symptom, error: Value<'_>) {
         };
         let text = cause.map_or(&*text, |it| it.1);
         let is_unbalanced = text.matches(')').count() > text.matches('(').count();
-        let text = text.strip_suffix(')').filter(|_| is_unbalanced).unwrap_or(text);
+        let text = if is_unbalanced { text.strip_suffix(')').unwrap_or(text) } else { text };
         symptom.detail = Some(Excerpt::new(text, Origin::Known));
     }
 }

@@ -92,8 +92,9 @@ impl Marks {
         let own = self.marks.iter_mut().rev().take(64).filter(|it| it.writer == from);
         let mut own: Vec<_> = own.take(2).collect();
         // The version of etcd 3.4 is a setting in the record of the start.
-        let count =
-            1 + usize::from(own.first().is_some_and(|it| matches!(it.fact, Fact::Settings(_))));
+        let ends_with_settings =
+            own.first().is_some_and(|last| matches!(last.fact, Fact::Settings(_)));
+        let count = if ends_with_settings { 2 } else { 1 };
         if let Some(Mark { fact: Fact::Start { step: StartStep::Process, .. }, .. }) =
             own.get(count - 1)
         {

@@ -108,9 +108,10 @@ impl Methods {
 
 /// Returns the gRPC method of a request in protobuf's text format, from the name of its first field.
 pub(super) fn method_of(request: &str) -> Cow<'static, str> {
-    let body = match request.starts_with("header:") {
-        true => request.split_once(['>', '}']).map_or("", |it| it.1.trim_start()),
-        false => request,
+    let body = if request.starts_with("header:") {
+        request.split_once(['>', '}']).map_or("", |(_, body)| body.trim_start())
+    } else {
+        request
     };
     Cow::Borrowed(match body.split_once(':').map_or("", |it| it.0) {
         "key" => "Range",

@@ -19,12 +19,13 @@ pub(super) fn prefix_of(request: &str) -> Option<&str> {
     let common = key.bytes().zip(end.bytes()).take_while(|(a, b)| a == b).count();
     let rests = (&key.as_bytes()[common..], &end.as_bytes()[common..]);
     let is_prefix = matches!(rests, ([a, ..], [b]) if a.wrapping_add(1) == *b);
-    Some(truncate(key, common + usize::from(is_prefix)))
+    let length = if is_prefix { common + 1 } else { common };
+    Some(truncate(key, length))
 }
 
 /// Splits the content of a leading `"..."` or `\"...\"` from the text after it.
 fn split_literal(text: &str) -> Option<(&str, &str)> {
-    let extra = usize::from(text.starts_with('\\'));
+    let extra: usize = if text.starts_with('\\') { 1 } else { 0 };
     let text = text[extra..].strip_prefix('"')?;
     let backslashes = |at: usize| text[..at].bytes().rev().take_while(|it| *it == b'\\').count();
     // Each layer doubles a backslash of the key.

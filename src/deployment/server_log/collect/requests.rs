@@ -127,9 +127,13 @@ pub(crate) struct Requests {
 
 impl Requests {
     pub(crate) fn add(&mut self, record: &Record<'_>, time: Time, is_sampled: bool) {
-        let Some(call) = Call::parse(record) else { return self.truncated += 1 };
+        let Some(call) = Call::parse(record) else {
+            self.truncated += 1;
+            return;
+        };
         if self.is_copy(&call, time) {
-            return self.copies += 1;
+            self.copies += 1;
+            return;
         }
         let Call { took, bytes, .. } = call;
         self.is_sampled |= is_sampled;
@@ -181,8 +185,10 @@ impl Requests {
     }
 
     fn coverage(&self) -> Coverage {
+        if self.is_sampled {
+            return Coverage::Sampled;
+        }
         match (self.has_debug_records, self.shortest_warning) {
-            _ if self.is_sampled => Coverage::Sampled,
             (true, None) if self.truncated == 0 && self.silent_logs == 0 => Coverage::All,
             (false, Some(shortest)) if shortest >= SLOW => Coverage::Slow,
             _ => Coverage::Unknown,
@@ -214,12 +220,15 @@ impl Requests {
         rows.sort_by(|a, b| a.0.0.cmp(&b.0.0));
         rows.sort_by_key(|((_, totals), _)| Reverse(totals.rank()));
         let rows = rows.into_iter().map(|((name, totals), is_merged)| {
-            let mut parts =
-                name.splitn(3, SEPARATOR).filter(|_| !name.is_empty()).map(str::to_owned);
+            if name.is_empty() {
+                return RequestRow { client: None, method: None, prefix: None, is_merged, totals };
+            }
+            let mut parts = name.splitn(3, SEPARATOR).map(str::to_owned);
             let (client, method, prefix) = (parts.next(), parts.next(), parts.next());
             RequestRow { client, method, prefix, is_merged, totals }
         });
-        let (period, shortest_warning) = (self.period, self.shortest_warning);
+        let period = self.period;
+        let shortest_warning = self.shortest_warning;
         RequestReport { rows: rows.collect(), coverage, period, shortest_warning, notes }
     }
 }

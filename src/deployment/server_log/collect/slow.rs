@@ -152,8 +152,10 @@ impl Slow {
             "response size",
             "request content",
         ]);
+        if bytes.is_empty() {
+            return;
+        }
         let class = match method.0.strip_prefix("/etcdserverpb.") {
-            _ if bytes.is_empty() => return,
             Some("KV/Range") => Class::Range,
             Some("KV/Put" | "KV/Txn" | "KV/DeleteRange") => Class::Write,
             Some("Lease/LeaseGrant" | "Lease/LeaseRevoke") => Class::Write,

@@ -76,10 +76,12 @@ impl Warnings {
     pub(crate) fn finish(self, roster: &Roster) -> Vec<Warning> {
         let mut entries = Vec::from_iter(self.entries);
         entries.sort_by_key(|(key, it)| (Reverse((it.span.last, it.span.line)), *key));
-        let (mut rows, mut positions) = (Vec::<Warning>::new(), BTreeMap::new());
+        let mut rows = Vec::<Warning>::new();
+        let mut positions = BTreeMap::<_, usize>::new();
         for ((writer, wording, _), Entry { span, format, message, error }) in entries {
             let Some(member) = roster.author(writer).map(str::to_owned) else { continue };
-            if let Some(row) = rows.get_mut(*positions.get(&wording).unwrap_or(&usize::MAX)) {
+            if let Some(&position) = positions.get(&wording) {
+                let row = &mut rows[position];
                 row.span.merge(&span);
                 row.members.insert(member);
                 continue;

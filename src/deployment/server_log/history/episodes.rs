@@ -43,9 +43,11 @@ impl Episode {
         };
         earlier.span.merge(&self.span);
         earlier.periods.extend(self.periods);
-        (earlier.run, earlier.ended) = (self.run, self.ended);
+        earlier.run = self.run;
+        earlier.ended = self.ended;
         earlier.is_expected &= self.is_expected;
-        let (merged, later) = (&mut earlier.symptom, self.symptom);
+        let merged = &mut earlier.symptom;
+        let later = self.symptom;
         merged.on_client_port &= later.on_client_port;
         merged.proof = merged.proof.max(later.proof);
         merged.detail = later.detail.or(merged.detail.take());

@@ -11,12 +11,35 @@ use crate::deployment::server_log::report::{Event, EventKind, Id, Leader, Leader
 /// A transfer or a timeout explains only a change that is this close to it.
 const MAX_DELAY: Duration = Duration::from_secs(10);
 
+/// What the logs say about one leader in one term.
 #[derive(Debug)]
 struct Term {
     sighting: Sighting,
     span: Span,
     /// A member that was already serving saw the change.
     interrupted: bool,
+}
+
+impl Term {
+    /// Returns whether the leader wins this term for a second time, and not in a repeated record.
+    fn is_won_again(&self, sighting: Sighting, span: &Span) -> bool {
+        self.sighting.is_win && sighting.is_win && !span.first.is_in_second_of(self.span.first)
+    }
+
+    /// Adds another sighting of the same leader in the same term.
+    fn merge(&mut self, sighting: Sighting, span: &Span, is_starting: bool) {
+        if sighting.is_win {
+            self.sighting.is_win = true;
+            self.span = span.clone();
+        } else if sighting.is_coarse && span.first.is_in_second_of(self.span.first) {
+            // A coarse time is a lower bound, so the latest one is the best.
+            self.span.first = span.first;
+            self.span.last = span.first;
+        }
+        if !is_starting && span.first.since(self.span.first) < MAX_DELAY {
+            self.interrupted = true;
+        }
+    }
 }
 
 #[derive(Debug, Default)]
@@ -36,19 +59,13 @@ impl Leaders {
         self.causes.entry((term, target)).or_default().push(time);
     }
 
+    /// Notes that a member saw a leader. `is_starting` means that the member was not yet serving.
     pub(crate) fn add(&mut self, sighting: Sighting, span: &Span, is_starting: bool) {
         let key = (sighting.term, sighting.id);
-        if let Some(term) = self.index.get(&key).map(|index| &mut self.terms[*index]) {
-            let is_same_second = span.first.is_in_second_of(term.span.first);
-            if !(sighting.is_win && term.sighting.is_win) || is_same_second {
-                // A coarse time is a lower bound, so the latest one is the best.
-                if sighting.is_win {
-                    term.span = span.clone();
-                } else if sighting.is_coarse && is_same_second {
-                    (term.span.first, term.span.last) = (span.first, span.first);
-                }
-                term.sighting.is_win |= sighting.is_win;
-                term.interrupted |= !is_starting && span.first.since(term.span.first) < MAX_DELAY;
+        if let Some(&position) = self.index.get(&key) {
+            let known = &mut self.terms[position];
+            if !known.is_won_again(sighting, span) {
+                known.merge(sighting, span, is_starting);
                 return;
             }
             self.was_reset = true;
@@ -57,12 +74,31 @@ impl Leaders {
         self.terms.push(Term { sighting, span: span.clone(), interrupted: !is_starting });
     }
 
+    /// Returns whether `term` follows a transfer to `target`, or a timeout if there is no target.
     fn has_cause(&self, term: &Term, target: Option<u64>) -> bool {
-        let time = term.span.first;
-        self.causes.get(&(term.sighting.term.wrapping_sub(1), target)).is_some_and(|times| {
-            let first = times.partition_point(|cause| time.since(*cause) > MAX_DELAY);
-            times.get(first).is_some_and(|cause| cause.since(time) <= MAX_DELAY)
-        })
+        let previous_term = term.sighting.term.wrapping_sub(1);
+        let Some(causes) = self.causes.get(&(previous_term, target)) else { return false };
+        let began = term.span.first;
+        // Skip the causes that are too early, and check that the next one is not too late.
+        let too_early = causes.partition_point(|cause| began.since(*cause) > MAX_DELAY);
+        causes.get(too_early).is_some_and(|cause| cause.since(began) <= MAX_DELAY)
+    }
+
+    /// Returns how the leader of `term` came to lead, and the kind of its row in the timeline.
+    fn classify(&self, term: &Term) -> (LeaderChange, EventKind) {
+        if self.has_cause(term, Some(term.sighting.id)) {
+            return (LeaderChange::Handover, EventKind::Handover);
+        }
+        let follows_timeout = self.has_cause(term, None);
+        let change = if !term.interrupted {
+            LeaderChange::Startup
+        } else if follows_timeout {
+            LeaderChange::Election
+        } else {
+            LeaderChange::Unknown
+        };
+        let kind = if follows_timeout { EventKind::Election } else { EventKind::Leader };
+        (change, kind)
     }
 
     /// Returns each leader with its row of the timeline.
@@ -71,29 +107,25 @@ impl Leaders {
         if !self.was_reset {
             self.terms.sort_by_key(|term| term.sighting.term);
         }
-        let mut previous = 0;
-        let describe = |each: &Term| {
-            let Sighting { term, id, .. } = each.sighting;
-            let (change, kind) = match (self.has_cause(each, None), each.interrupted) {
-                _ if self.has_cause(each, Some(id)) => {
-                    (LeaderChange::Handover, EventKind::Handover)
-                }
-                (true, true) => (LeaderChange::Election, EventKind::Election),
-                (true, false) => (LeaderChange::Startup, EventKind::Election),
-                (false, true) => (LeaderChange::Unknown, EventKind::Leader),
-                (false, false) => (LeaderChange::Startup, EventKind::Leader),
-            };
-            let was_found = kind == EventKind::Leader && !each.interrupted;
-            let text = if was_found { "was the leader" } else { kind.text() };
-            let is_reset = std::mem::replace(&mut previous, term) >= term && self.was_reset;
-            let reset = if is_reset { "; the terms began again, as after a restore" } else { "" };
-            let (name, span) = (roster.name(id), each.span.clone());
-            let leader = Leader { term, id: Id(id), name: name.clone(), time: span.first, change };
-            (
-                leader,
-                Event { kind, member: name, text: format!("{text} (term {term}){reset}"), span },
-            )
-        };
-        self.terms.iter().map(describe).collect()
+        let mut rows = Vec::new();
+        let mut previous_number = 0;
+        for term in &self.terms {
+            let Sighting { term: number, id, .. } = term.sighting;
+            let (change, kind) = self.classify(term);
+            let was_found_at_start = kind == EventKind::Leader && !term.interrupted;
+            let action = if was_found_at_start { "was the leader" } else { kind.text() };
+            let mut text = format!("{action} (term {number})");
+            if self.was_reset && number <= previous_number {
+                text += "; the terms began again, as after a restore";
+            }
+            previous_number = number;
+
+            let name = roster.name(id);
+            let time = term.span.first;
+            let leader = Leader { term: number, id: Id(id), name: name.clone(), time, change };
+            let event = Event { kind, member: name, text, span: term.span.clone() };
+            rows.push((leader, event));
+        }
+        rows
     }
 }

@@ -174,7 +174,8 @@ pub(crate) fn replay(
 
 impl History<'_> {
     fn apply(&mut self, member: usize, fact: &Fact, span: &Span) {
-        let (time, state) = (span.first, self.processes[member].state);
+        let time = span.first;
+        let state = self.processes[member].state;
         self.follow_defragmentation(member, fact, time);
         // The log begins while the member runs.
         if state == State::Unknown
@@ -244,7 +245,8 @@ impl History<'_> {
         is_expected: bool,
     ) {
         if !self.options.is_late(span.first) {
-            let (span, run) = (span.clone(), self.processes[member].starts);
+            let span = span.clone();
+            let run = self.processes[member].starts;
             self.episodes.add(Episode {
                 member,
                 phase,
@@ -306,9 +308,9 @@ impl History<'_> {
                 .insert((change, id), time)
                 .is_none_or(|last| can_repeat && time.since(last) > MAX_LAG)
         {
-            self.joining.extend(
-                id.filter(|_| matches!(change, EventKind::Added | EventKind::AddedLearner)),
-            );
+            if matches!(change, EventKind::Added | EventKind::AddedLearner) {
+                self.joining.extend(id);
+            }
             let member = id.map_or("a member".to_owned(), |id| self.roster.name(id));
             self.events.push(Event {
                 kind: change,

@@ -41,7 +41,9 @@ impl Restarts {
 
     /// Notes that the process that began at `started` still ran at `time`.
     pub(crate) fn ran_until(&mut self, started: Time, time: Time) {
-        if let Some(last) = self.0.last_mut().filter(|_| time.since(started) > MAX_UPTIME) {
+        if time.since(started) > MAX_UPTIME
+            && let Some(last) = self.0.last_mut()
+        {
             last.ended.get_or_insert(started);
         }
     }

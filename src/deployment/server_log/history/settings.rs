@@ -66,7 +66,7 @@ impl Logged {
             // etcd leaves the first empty once it has data, and the second before 3.5.
             let is_omitted =
                 value.is_empty() && matches!(name, "initial-cluster" | "auto-compaction-mode");
-            if let Some(index) = names().position(|it| it == name).filter(|_| !is_omitted) {
+            if !is_omitted && let Some(index) = names().position(|it| it == name) {
                 let value = if value.len() > MAX_VALUE_BYTES { "[too long]" } else { value.trim() };
                 lines.extend([&index.to_string(), " ", value, "\n"]);
             }
@@ -118,14 +118,10 @@ impl Tracker {
             known.1 = start;
             if known.0 != value {
                 let [from, to] = [&known.0, value].map(|it| normalize(setting, it));
-                let (member, span) = (member.name.clone(), span.clone());
-                changes.extend((from != to).then_some(SettingChange {
-                    member,
-                    setting,
-                    from,
-                    to,
-                    span,
-                }));
+                if from != to {
+                    let member = member.name.clone();
+                    changes.push(SettingChange { member, setting, from, to, span: span.clone() });
+                }
                 value.clone_into(&mut known.0);
             }
         }

@@ -35,21 +35,31 @@ impl Throwaways {
             _ => {}
         }
         let Some(attempt) = self.0.get_mut(&log) else { return true };
-        match fact {
-            Fact::Exit(exit) if !attempt.has_result => {
-                (exit.source, attempt.has_result) = (ExitSource::Startup, true);
-                return true;
+        if let Fact::Exit(exit) = fact {
+            if attempt.has_result {
+                // The real etcd of RKE2 is a Pod, which outlives the program that started it.
+                return exit.source == ExitSource::Record;
             }
-            // The real etcd of RKE2 is a Pod, which outlives the program that started it.
-            Fact::Exit(exit) => return exit.source == ExitSource::Record,
-            Fact::Closing => _ = attempt.closed.get_or_insert(time),
-            _ if attempt.closed.is_some_and(|closed| time.since(closed) > MAX_LAG) => return true,
-            Fact::Ready => attempt.has_result = true,
-            Fact::Symptom(it) => {
-                return !attempt.has_result && it.subject.kind == CauseId::UnknownError;
-            }
-            _ => {}
+            exit.source = ExitSource::Startup;
+            attempt.has_result = true;
+            return true;
         }
-        false
+        if matches!(fact, Fact::Closing) {
+            attempt.closed.get_or_insert(time);
+            return false;
+        }
+        if attempt.closed.is_some_and(|closed| time.since(closed) > MAX_LAG) {
+            return true;
+        }
+        match fact {
+            Fact::Ready => {
+                attempt.has_result = true;
+                false
+            }
+            Fact::Symptom(symptom) => {
+                !attempt.has_result && symptom.subject.kind == CauseId::UnknownError
+            }
+            _ => false,
+        }
     }
 }

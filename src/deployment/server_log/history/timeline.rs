@@ -32,6 +32,16 @@ impl EventKind {
     }
 }
 
+/// Returns whether a process began soon after an earlier one, and has the same rows in `events`.
+fn is_repetition(events: &[Event], earlier: &[usize], later: &[usize]) -> bool {
+    let text = |row: &usize| {
+        let event = &events[*row];
+        (event.kind != EventKind::Election).then_some(&event.text)
+    };
+    let period = events[later[0]].span.first.since(events[earlier[0]].span.first);
+    earlier.iter().map(text).eq(later.iter().map(text)) && period <= MAX_LOOP_PERIOD
+}
+
 /// Folds a member's consecutive processes into one row if each started and ended in the same way.
 pub(crate) fn fold_loops(mut events: Vec<Event>) -> Vec<Event> {
     // The rows of each process, by member. A single member also elects itself at each start.
@@ -45,25 +55,23 @@ pub(crate) fn fold_loops(mut events: Vec<Event>) -> Vec<Event> {
             _ => {}
         }
     }
-    let is_repeated = |a: &Vec<usize>, b: &Vec<usize>| {
-        let text = |row: &usize| {
-            Some(&events[*row]).filter(|it| it.kind != EventKind::Election).map(|it| &it.text)
-        };
-        a.iter().map(text).eq(b.iter().map(text))
-            && events[b[0]].span.first.since(events[a[0]].span.first) <= MAX_LOOP_PERIOD
-    };
+    let is_repeated =
+        |earlier: &Vec<usize>, later: &Vec<usize>| is_repetition(&events, earlier, later);
     let loops: Vec<_> = processes.values().flat_map(|own| own.chunk_by(is_repeated)).collect();
     for repeats in loops {
-        let (first, rows) = (repeats[0][0], repeats.concat());
+        let first = repeats[0][0];
+        let rows = repeats.concat();
         let has_failed = events[first].kind == EventKind::FailedStart;
-        if repeats.len() < if has_failed { 2 } else { 3 } {
+        let min_repeats = if has_failed { 2 } else { 3 };
+        if repeats.len() < min_repeats {
             continue;
         }
-        let last = &events[rows[rows.len() - 1]];
-        let end = matches!(last.kind, EventKind::Exited | EventKind::Stopped)
-            .then(|| format!(", and {}", last.text));
-        events[first].span.last = last.span.last;
-        events[first].text.extend(end);
+        let last = rows[rows.len() - 1];
+        events[first].span.last = events[last].span.last;
+        if matches!(events[last].kind, EventKind::Exited | EventKind::Stopped) {
+            let end = format!(", and {}", events[last].text);
+            events[first].text += &end;
+        }
         if !has_failed {
             events[first].kind = EventKind::CrashLoop;
         }

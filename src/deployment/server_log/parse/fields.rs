@@ -90,7 +90,8 @@ pub(crate) fn split_string(text: &str) -> Option<(&str, &str)> {
 
 /// Returns the length of a leading number, literal, array or object.
 fn unquoted_length(text: &str) -> Option<usize> {
-    let (mut at, mut depth) = (0, 0usize);
+    let mut at = 0;
+    let mut depth = 0usize;
     loop {
         match text.as_bytes().get(at)? {
             b',' | b'}' | b']' if depth == 0 => return Some(at),

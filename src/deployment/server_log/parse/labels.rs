@@ -17,6 +17,23 @@ enum Label {
     Program,
 }
 
+impl Label {
+    /// `name` has only lowercase letters and digits.
+    fn of_field(name: &str) -> Option<Self> {
+        let suffixes =
+            [("pod", Self::Pod), ("namespace", Self::Namespace), ("container", Self::Container)];
+        if let Some((_, label)) = suffixes.into_iter().find(|(suffix, _)| name.ends_with(suffix)) {
+            return Some(label);
+        }
+        match name {
+            "host" | "hosthost" | "node" | "instance" | "computer" => Some(Self::Host),
+            "logstream" | "file" => Some(Self::Stream),
+            "syslogidentifier" => Some(Self::Program),
+            _ => None,
+        }
+    }
+}
+
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Labels {
     values: [String; 6],
@@ -30,23 +47,14 @@ impl Labels {
         let letters = name.chars().filter(char::is_ascii_alphanumeric);
         let name = String::from_iter(letters.map(|it| it.to_ascii_lowercase()));
         let name = name.strip_suffix("name").unwrap_or(&name);
-        let label = match name {
-            _ if name.ends_with("pod") => Label::Pod,
-            _ if name.ends_with("namespace") => Label::Namespace,
-            _ if name.ends_with("container") => Label::Container,
-            "host" | "hosthost" | "node" | "instance" | "computer" => Label::Host,
-            "logstream" | "file" => Label::Stream,
-            "syslogidentifier" => Label::Program,
-            "time" | "timestamp" | "date" => {
-                return self.stamp = self.stamp.or(Stamp::split(value).map(|it| it.0));
-            }
-            "realtimetimestamp" => {
-                let time = value.parse().ok().and_then(|it: f64| Time::from_seconds(it / 1e6));
-                return self.stamp = time.map(Stamp::Full);
-            }
-            _ => return,
-        };
-        truncate(value, MAX_LABEL_BYTES).clone_into(&mut self.values[label as usize]);
+        if let Some(label) = Label::of_field(name) {
+            truncate(value, MAX_LABEL_BYTES).clone_into(&mut self.values[label as usize]);
+        } else if matches!(name, "time" | "timestamp" | "date") {
+            self.stamp = self.stamp.or(Stamp::split(value).map(|(stamp, _)| stamp));
+        } else if name == "realtimetimestamp" {
+            let time = value.parse().ok().and_then(|micros: f64| Time::from_seconds(micros / 1e6));
+            self.stamp = time.map(Stamp::Full);
+        }
     }
 
     /// Splits off a label set of Loki, such as `{pod="etcd-0", job="a"}`.

@@ -23,14 +23,8 @@ pub(crate) fn for_each_line(
     terminator: u8,
     mut visit: impl FnMut(Line<'_>),
 ) -> io::Result<()> {
-    let append = |partial: &mut Vec<u8>, bytes: &[u8]| {
-        // A power loss or logrotate's `copytruncate` leaves zeros before a line.
-        let zeros = bytes.iter().take_while(|byte| **byte == 0).count();
-        if partial.len() <= MAX_LINE_BYTES {
-            partial.extend_from_slice(&bytes[zeros..]);
-        }
-    };
-    let (mut partial, mut has_pieces) = (Vec::new(), false);
+    let mut partial = Vec::new();
+    let mut has_pieces = false;
     loop {
         let buffer = match input.fill_buf() {
             Ok([]) => break,
@@ -46,7 +40,8 @@ pub(crate) fn for_each_line(
                 emit(&partial, &mut visit);
                 partial.clear();
             }
-            (start, has_pieces) = (end + 1, false);
+            start = end + 1;
+            has_pieces = false;
         }
         append(&mut partial, &buffer[start..]);
         if (MAX_LINE_BYTES / 2..=MAX_LINE_BYTES).contains(&partial.len())
@@ -66,6 +61,15 @@ pub(crate) fn for_each_line(
     Ok(())
 }
 
+/// Adds bytes to an incomplete line, unless that line is already too long.
+fn append(partial: &mut Vec<u8>, bytes: &[u8]) {
+    // A power loss or logrotate's `copytruncate` leaves zeros before a line.
+    let zeros = bytes.iter().take_while(|byte| **byte == 0).count();
+    if partial.len() <= MAX_LINE_BYTES {
+        partial.extend_from_slice(&bytes[zeros..]);
+    }
+}
+
 fn emit(line: &[u8], visit: &mut impl FnMut(Line<'_>)) {
     if line.len() > MAX_LINE_BYTES { visit(Line::TooLong) } else { visit(Line::Text(&clean(line))) }
 }
@@ -77,7 +81,9 @@ fn is_export(line: &[u8]) -> bool {
 
 /// Finds the last comma that is not inside a string.
 fn last_comma(json: &[u8]) -> Option<usize> {
-    let (mut last, mut in_string, mut bytes) = (None, false, json.iter().enumerate());
+    let mut last = None;
+    let mut in_string = false;
+    let mut bytes = json.iter().enumerate();
     while let Some((at, byte)) = bytes.next() {
         match byte {
             b'\\' => _ = bytes.next(),

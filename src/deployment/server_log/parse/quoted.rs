@@ -136,8 +136,11 @@ impl Search {
     }
 
     fn open(&mut self, is_array: bool) {
-        let name = self.frames.last().filter(|_| is_array).map(|it| it.name.clone());
-        let (name, start) = (name.unwrap_or_default(), self.pending.len());
+        let name = match self.frames.last() {
+            Some(parent) if is_array => parent.name.clone(),
+            _ => String::new(),
+        };
+        let start = self.pending.len();
         self.frames.push(Frame { is_array, name, start, ..Frame::default() });
     }
 
@@ -171,12 +174,14 @@ impl Search {
             (is_known_field || USUAL_FIELDS.iter().any(|it| it.eq_ignore_ascii_case(&frame.name)))
                 && !text.bytes().all(|it| it.is_ascii_digit())
         };
-        match outer.last_mut() {
-            _ if is_line => self.push(text.to_owned(), line),
-            Some(parent) if frame.is_array || frame.name == "name" => {
-                parent.labels.add(&parent.name, text)
-            }
-            _ => frame.labels.add(&frame.name, text),
+        if is_line {
+            self.push(text.to_owned(), line);
+        } else if let Some(parent) = outer.last_mut()
+            && (frame.is_array || frame.name == "name")
+        {
+            parent.labels.add(&parent.name, text);
+        } else {
+            frame.labels.add(&frame.name, text);
         }
         is_line
     }
@@ -257,7 +262,8 @@ impl Table {
     /// Recognizes a row by a quoted cell that starts with JSON or with a record of etcd 3.4.
     pub(crate) fn of_row(line: &str) -> Option<Self> {
         memchr::memchr_iter(b'"', line.as_bytes()).take(MAX_LEADING_QUOTES).find_map(|at| {
-            let (delimiter, cell) = (line[..at].bytes().last().unwrap_or(b','), &line[at + 1..]);
+            let delimiter = line[..at].bytes().last().unwrap_or(b',');
+            let cell = &line[at + 1..];
             let is_row = b",;\t".contains(&delimiter)
                 && (cell.starts_with("{\"\"") || Record::parse(cell).is_some());
             is_row.then(|| Self::new(delimiter))
@@ -272,12 +278,17 @@ impl Table {
     pub(crate) fn split(&mut self, line: &str) -> Option<Vec<String>> {
         let is_open = self.is_continued() != (line.matches('"').count() % 2 == 1);
         self.row.extend([line, "\n"]);
-        (!is_open || self.row.len() > MAX_LINE_BYTES).then(|| self.take_row())
+        if is_open && self.row.len() <= MAX_LINE_BYTES {
+            return None;
+        }
+        Some(self.take_row())
     }
 
     pub(crate) fn take_row(&mut self) -> Vec<String> {
         let row = std::mem::take(&mut self.row);
-        let (mut input, mut cell, mut cells) = (row.as_bytes(), vec![0; row.len()], Vec::new());
+        let mut input = row.as_bytes();
+        let mut cell = vec![0; row.len()];
+        let mut cells = Vec::new();
         self.reader.reset();
         loop {
             let (result, read, written) = self.reader.read_field(input, &mut cell);

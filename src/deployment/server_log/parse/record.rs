@@ -76,14 +76,15 @@ impl<'a> Record<'a> {
     fn zap_json(text: &'a str) -> Option<Self> {
         let rest = text.strip_prefix(r#"{"level":""#)?;
         // The name of a level has four or five letters.
-        let (level, rest) =
-            rest.split_at_checked(4 + usize::from(*rest.as_bytes().get(4)? != b'"'))?;
+        let length = if *rest.as_bytes().get(4)? == b'"' { 4 } else { 5 };
+        let (level, rest) = rest.split_at_checked(length)?;
         let (time, rest) = Time::split(rest.strip_prefix(r#"","ts":""#)?)?;
         let rest = rest.strip_prefix(r#"","logger":"raft"#).unwrap_or(rest);
         let (caller, rest) = split_string(rest.strip_prefix(r#"","caller":""#)?)?;
         let rest = rest.strip_prefix(r#","msg":""#)?;
         let (message, rest) = split_string(rest).unwrap_or((rest, ""));
-        let (level, fields) = (Level::named(level)?, Members(rest));
+        let level = Level::named(level)?;
+        let fields = Members(rest);
         Some(Self { format: Format::Zap, time: Some(time), level, caller, message, fields })
     }
 
@@ -91,7 +92,10 @@ impl<'a> Record<'a> {
         let fields = Members(text);
         let [level, ts, caller, message] =
             fields.get(["level", "ts", "caller", "msg"]).map(|it| it.0);
-        let level = Level::named(level).filter(|_| !message.is_empty())?;
+        if message.is_empty() {
+            return None;
+        }
+        let level = Level::named(level)?;
         let time = Time::split(ts).map(|it| it.0).or_else(|| Time::from_seconds(ts.parse().ok()?));
         Some(Self { format: Format::Zap, time, level, caller, message, fields })
     }
@@ -99,12 +103,16 @@ impl<'a> Record<'a> {
     /// Accepts spaces between the columns, because a terminal turns tabs into spaces.
     fn console(text: &'a str) -> Option<Self> {
         let (level, rest) = split_word(text);
-        let level = Level::named(level).filter(|_| level.len() > 1)?;
+        if level.len() <= 1 {
+            return None;
+        }
+        let level = Level::named(level)?;
         let first = split_word(rest);
         let is_caller = |(word, _): &(&str, &str)| word.contains(".go:") || word.contains(".rs:");
         let (caller, rest) = [first, split_word(first.1)].into_iter().find(is_caller)?;
         let (message, fields) = rest.split_at(rest.find("{\"").unwrap_or(rest.len()));
-        let (message, fields) = (message.trim(), Members(fields));
+        let message = message.trim();
+        let fields = Members(fields);
         Some(Self { format: Format::Zap, time: None, level, caller, message, fields })
     }
 

@@ -68,7 +68,9 @@ impl Unwrapper {
         let source = section.as_deref().unwrap_or_default();
         let prefix = Prefix { source, line: self.first, ..Prefix::default() };
         let is_rest = std::mem::replace(&mut self.has_pieces, matches!(line, Line::Piece(_)));
-        self.count += u64::from(!self.has_pieces);
+        if !self.has_pieces {
+            self.count += 1;
+        }
         match line {
             Line::Text(text) if !is_rest => self.whole_line(text, prefix, visit),
             Line::Text(text) | Line::Piece(text) => self.search.json(text, self.first),
@@ -130,10 +132,11 @@ impl Unwrapper {
         if self.table.is_none() {
             self.table = Table::of_row(line);
         }
+        let Some(table) = &mut self.table else { return false };
         // A record whose quotes are not doubled only has a prefix.
-        let Some(table) = self.table.as_mut().filter(|_| !line.contains("{\"level\"")) else {
+        if line.contains("{\"level\"") {
             return false;
-        };
+        }
         if let Some(cells) = table.split(line) {
             self.search.row(&table.headings, &cells, self.first);
         }
@@ -275,7 +278,8 @@ impl<'a> Prefix<'a> {
             if !is_tag || !host.bytes().all(is_name_byte) {
                 return Some(rest);
             }
-            (self.source, self.program) = (host, tag.split(['[', ':']).next()?);
+            self.source = host;
+            self.program = tag.split(['[', ':']).next()?;
             return Some(message);
         }
         let (word, rest) = match split_word(text) {
@@ -331,8 +335,11 @@ fn section_source(line: &str) -> Option<String> {
         }
         return Some(labels.source());
     }
-    let file = line.strip_prefix("==> ").and_then(|it| it.trim_end().strip_suffix(" <=="));
-    file.map(file_family).or_else(|| line.starts_with("==== END logs ").then(String::new))
+    if line.starts_with("==== END logs ") {
+        return Some(String::new());
+    }
+    let file = line.strip_prefix("==> ")?.trim_end().strip_suffix(" <==")?;
+    Some(file_family(file))
 }
 
 /// A collector can add its fields to the record itself. It then reorders them, or appends an object.

@@ -63,12 +63,12 @@ impl History<'_> {
         let lineage = std::mem::replace(&mut process.lineage, Lineage::HasData);
         let Lineage::Lost { old_term, first_leader: Some(leader) } = lineage else { return };
         // Terms never fall within one cluster. A member that joins can meet its old term again.
-        let is_new_cluster = match self.settings.value(member, "initial-cluster-state") {
-            _ if leader.is_win => true,
-            Some("new") => leader.term <= old_term.max(FIRST_TERM),
-            Some(_) => false,
-            None => leader.term < old_term,
-        };
+        let is_new_cluster = leader.is_win
+            || match self.settings.value(member, "initial-cluster-state") {
+                Some("new") => leader.term <= old_term.max(FIRST_TERM),
+                Some(_) => false,
+                None => leader.term < old_term,
+            };
         if is_new_cluster && !self.roster.interleaved {
             let span = Span { last: time, ..self.events[process.event].span.clone() };
             let symptom = Symptom::new(Subject::new(CauseId::EmptyCluster, None), Proof::Direct);

@@ -26,9 +26,11 @@ impl History<'_> {
         let process = &mut self.processes[member];
         process.is_down_on_purpose |= process.state == State::Unknown && !follows_gap;
         process.starts += 1;
-        (process.down_at, process.is_forced) = (None, false);
+        process.down_at = None;
+        process.is_forced = false;
         process.links.clear();
-        (process.event, process.follows_gap) = (self.events.len(), follows_gap);
+        process.event = self.events.len();
+        process.follows_gap = follows_gap;
         let lost_data = self.roster.members[member].last_start.as_ref().and_then(|it| it.lost_data);
         let start = Start {
             time: span.first,
@@ -46,6 +48,20 @@ impl History<'_> {
         self.episodes.excuse(|it| it.member == member && !it.is_problem());
     }
 
+    /// Returns whether a start at `time` follows a process that logged no stop.
+    fn follows_gap(&self, member: usize, time: Time) -> bool {
+        if self.roster.interleaved {
+            return false;
+        }
+        match self.processes[member].state {
+            State::Starting(_) | State::Serving => true,
+            State::Stopped | State::Exited => false,
+            State::Unknown => {
+                self.is_complete && time.since(self.roster.members[member].first) > EARLIER_PROCESS
+            }
+        }
+    }
+
     pub(super) fn start(
         &mut self,
         member: usize,
@@ -55,15 +71,7 @@ impl History<'_> {
     ) {
         let state = self.processes[member].state;
         if !matches!(state, State::Starting(earlier) if earlier < step) {
-            let follows_gap = match state {
-                _ if self.roster.interleaved => false,
-                State::Starting(_) | State::Serving => true,
-                State::Stopped | State::Exited => false,
-                State::Unknown => {
-                    self.is_complete
-                        && span.first.since(self.roster.members[member].first) > EARLIER_PROCESS
-                }
-            };
+            let follows_gap = self.follows_gap(member, span.first);
             if follows_gap {
                 let subject = Subject::new(CauseId::UnloggedStop, None);
                 self.problem(
@@ -103,7 +111,8 @@ impl History<'_> {
         if process.is_starting() {
             process.set_join_failure(None, &mut self.events);
         }
-        (process.state, process.is_down_on_purpose) = (State::Serving, false);
+        process.state = State::Serving;
+        process.is_down_on_purpose = false;
         process.has_served = true;
         self.check_lineage(member, time);
         self.update_start(member, |start| _ = start.ready.get_or_insert(time));
@@ -121,7 +130,8 @@ impl History<'_> {
     /// A leader sends the snapshot, so the member's earlier attempts to join were only too early.
     pub(super) fn begin_transfer(&mut self, member: usize, time: Time) {
         self.update_start(member, |start| start.transfers += 1);
-        let (process, start) = (&self.processes[member], &self.roster.members[member].last_start);
+        let process = &self.processes[member];
+        let start = &self.roster.members[member].last_start;
         let keeps_failing = start.as_ref().is_some_and(|it| it.transfers > MAX_TRANSFERS);
         if !process.is_starting() || keeps_failing {
             return self.end_transfer(member);
@@ -157,7 +167,8 @@ impl History<'_> {
 
     pub(super) fn stop(&mut self, member: usize, text: String, span: &Span) {
         let process = &mut self.processes[member];
-        (process.state, process.is_down_on_purpose) = (State::Stopped, true);
+        process.state = State::Stopped;
+        process.is_down_on_purpose = true;
         process.down_at = Some(span.first);
         // With inexact clocks, the peers seem to notice the stop before it happens.
         self.episodes.expect(|it| {
@@ -191,8 +202,8 @@ impl History<'_> {
         let meaning = exit.kind.entry().meaning;
         if phase == Phase::FailedStart {
             let event = &mut self.events[self.processes[member].event];
-            (event.kind, event.text) =
-                (EventKind::FailedStart, format!("failed to start: {meaning}"));
+            event.kind = EventKind::FailedStart;
+            event.text = format!("failed to start: {meaning}");
         } else {
             self.event(member, EventKind::Exited, format!("exited: {meaning}"), span);
         }
