@@ -45,17 +45,17 @@ pub(crate) fn credentials(settings: &Settings) -> Credentials {
     let stems = settings.installer.map(Installer::client_certificates).unwrap_or_default();
     let mut authorities = [Flag::TrustedCaFile, Flag::PeerTrustedCaFile]
         .into_iter()
-        .filter_map(|it| file(settings, it));
+        .filter_map(|flag| file(settings, flag));
     // An installer's certificates are valid again after the repair that these files will check.
     let issuer = authorities.find(|ca| {
-        !stems.is_empty() || server.as_ref().is_some_and(|it| is_trusted(it, ca, Usage::Server))
+        !stems.is_empty() || server.as_ref().is_some_and(|cert| is_trusted(cert, ca, Usage::Server))
     });
     let installed = stems.iter().filter_map(|stem| installed_pair(settings, stem));
     let pairs = [[Flag::CertFile, Flag::KeyFile], [Flag::PeerCertFile, Flag::PeerKeyFile]];
     let own = pairs.into_iter().filter_map(|flags| accepted_pair(settings, flags));
     let rank = |[cert, key]: &[PathBuf; 2]| (!accepts(settings, cert), File::open(key).is_err());
     Credentials {
-        server_name: server.as_ref().and_then(|it| other_server_name(settings, it)),
+        server_name: server.as_ref().and_then(|cert| other_server_name(settings, cert)),
         ca: issuer.or(server),
         needs_client: settings.is_set(Flag::TrustedCaFile) || settings.is_on(Flag::ClientCertAuth),
         client: installed.chain(own).min_by_key(rank),
@@ -65,7 +65,8 @@ pub(crate) fn credentials(settings: &Settings) -> Credentials {
 fn other_server_name(settings: &Settings, certificate: &Path) -> Option<String> {
     let advertised = service(settings.workload.clone()?).server_name;
     let leaf = Chain::read(certificate).ok()?.leaf;
-    let name = [&advertised, "localhost", "127.0.0.1"].into_iter().find(|it| leaf.is_valid_for(it));
+    let name =
+        [&advertised, "localhost", "127.0.0.1"].into_iter().find(|name| leaf.is_valid_for(name));
     name.filter(|name| *name != advertised).map(str::to_owned)
 }
 
@@ -91,7 +92,7 @@ pub(crate) fn tls_flags(settings: &Settings) -> Option<Vec<String>> {
 
 /// Returns the file on this machine that a flag names, if it exists.
 fn file(settings: &Settings, flag: Flag) -> Option<PathBuf> {
-    settings.path(flag).ok()?.filter(|it| it.is_file())
+    settings.path(flag).ok()?.filter(|path| path.is_file())
 }
 
 /// Returns whether the member's CA has signed a client certificate, and has not revoked it.
@@ -143,7 +144,7 @@ impl<'a> Access<'a> {
             Some(workload) => (Target::Workload(workload), None),
             None => {
                 let metrics =
-                    settings.urls(Flag::ListenMetricsUrls).into_iter().find(|it| !it.is_https());
+                    settings.urls(Flag::ListenMetricsUrls).into_iter().find(|url| !url.is_https());
                 (Target::Endpoint(local_endpoint(settings)?), metrics.map(|url| on_this_host(&url)))
             }
         };
@@ -174,16 +175,16 @@ impl<'a> Access<'a> {
 ///
 /// Prefers a listener that the certificate names. An advertised URL can lead to a load balancer.
 pub(crate) fn local_endpoint(settings: &Settings) -> Option<Url> {
-    let certificate = file(settings, Flag::CertFile).and_then(|it| Chain::read(&it).ok());
+    let certificate = file(settings, Flag::CertFile).and_then(|path| Chain::read(&path).ok());
     let listeners =
-        settings.values.get(&Flag::ListenClientUrls).into_iter().flat_map(|it| it.split(','));
+        settings.values.get(&Flag::ListenClientUrls).into_iter().flat_map(|urls| urls.split(','));
     let listeners = listeners.filter(|url| !url.contains(UNKNOWN));
     let mut urls: Vec<_> = listeners.map(|url| on_this_host(&Url::new(url))).collect();
     urls.sort_by_key(|url| !is_loopback(&Endpoint::of(url).name));
     urls.extend(settings.urls(Flag::AdvertiseClientUrls));
     urls.into_iter().filter(|url| url.is_http() || url.is_https()).min_by_key(|url| {
         let url = Endpoint::of(url);
-        url.tls && certificate.as_ref().is_some_and(|it| !it.leaf.is_valid_for(&url.name))
+        url.tls && certificate.as_ref().is_some_and(|chain| !chain.leaf.is_valid_for(&url.name))
     })
 }
 

@@ -32,7 +32,9 @@ pub(crate) fn settings_of(data_dir: &Path) -> Option<Settings> {
         return Some(first);
     }
     let others = first.other_configurations.iter();
-    others.filter_map(|other| load(&other.0, &root).ok()).find(|it| it.has_data_dir(data_dir))
+    others
+        .filter_map(|other| load(&other.0, &root).ok())
+        .find(|settings| settings.has_data_dir(data_dir))
 }
 
 /// Returns the configured WAL of `path`, which is a data directory or the database in one.
@@ -47,7 +49,7 @@ pub(crate) fn configured_wal<S: Borrow<Settings>>(
     let member = member_of(path)?;
     let spellings = [std::path::absolute(&member), member.canonicalize()];
     // The configured WAL does not belong to `member.old`.
-    let member = spellings.into_iter().flatten().find(|it| it.ends_with(layout::MEMBER))?;
+    let member = spellings.into_iter().flatten().find(|path| path.ends_with(layout::MEMBER))?;
     let usual = member.join(layout::WAL_NAME);
     if !lacks_segments(&usual) {
         return None;
@@ -64,10 +66,14 @@ pub(crate) fn configured_wal<S: Borrow<Settings>>(
 
 pub(crate) fn discover(root: &Root) -> Result<Settings, Error> {
     let top = root.directory().unwrap_or(Path::new("/"));
-    let places = Installer::ALL.map(|it| top.join(it.configuration()));
+    let places = Installer::ALL.map(|installer| top.join(installer.configuration()));
     // A file that cannot be examined counts, so that its error is reported.
     let present = |files: &[PathBuf]| -> Vec<_> {
-        files.iter().filter(|it| root.confine(it).try_exists().unwrap_or(true)).cloned().collect()
+        files
+            .iter()
+            .filter(|file| root.confine(file).try_exists().unwrap_or(true))
+            .cloned()
+            .collect()
     };
     // A unit says which environment file is in use, so it comes before those files.
     let (kubernetes, variables) = places.split_at(3);
@@ -90,7 +96,7 @@ pub(crate) fn discover(root: &Root) -> Result<Settings, Error> {
         return Err(Error::NotFound(places.into()));
     };
     let mut settings = load(first, root)?;
-    for other in others.iter().filter(|it| !settings.files.contains(&root.confine(it))) {
+    for other in others.iter().filter(|file| !settings.files.contains(&root.confine(file))) {
         if let Err(error) = root.confine(other).try_exists() {
             let error = unreadable(other, error);
             settings.skipped.push(format!("whether there is another configuration: {error}"));

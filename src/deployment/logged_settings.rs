@@ -93,12 +93,15 @@ pub(crate) fn is_of_another_etcd(settings: &Settings, log: &Report) -> bool {
 
 fn logged_member<'a>(settings: &Settings, log: &'a Report) -> Option<&'a Member> {
     let name = settings.text(Flag::Name);
-    let mut members = log.members.iter().filter(|it| name.is_none_or(|name| it.name == name));
-    members.next().filter(|it| members.next().is_none() && value(it, Flag::DataDir).is_some())
+    let mut members =
+        log.members.iter().filter(|member| name.is_none_or(|name| member.name == name));
+    let member = members.next()?;
+    let is_only = members.next().is_none();
+    (is_only && value(member, Flag::DataDir).is_some()).then_some(member)
 }
 
 fn flag_value(member: &Member, flag: Flag) -> Option<String> {
-    member.last_start.as_ref()?.flag_value(flag.name()).filter(|it| !it.is_empty())
+    member.last_start.as_ref()?.flag_value(flag.name()).filter(|value| !value.is_empty())
 }
 
 fn value(member: &Member, flag: Flag) -> Option<&str> {
@@ -108,7 +111,7 @@ fn value(member: &Member, flag: Flag) -> Option<&str> {
         .settings
         .get(flag.name())
         .map(String::as_str)
-        .filter(|it| !it.is_empty())
+        .filter(|value| !value.is_empty())
 }
 
 /// A start that fails early logs no ID, so the name and the peer URL must do.
@@ -116,11 +119,12 @@ fn belongs_to(member: &Member, data: &Path, wal: Option<&Path>, opening: &Openin
     let Ok(stored) = inspect::members(data, wal, opening) else { return false };
     let Some(writer) = stored.writer else { return false };
     let facts = stored_members(&stored).remove(&writer.node_id).unwrap_or_default();
-    let has_name = facts.name.as_ref().filter(|it| !it.is_empty()).map(|name| *name == member.name);
+    let has_name =
+        facts.name.as_ref().filter(|name| !name.is_empty()).map(|name| *name == member.name);
     match member.id {
         Some(id) => {
             id.0 == writer.node_id
-                && member.cluster_id.is_none_or(|it| it.0 == writer.cluster_id)
+                && member.cluster_id.is_none_or(|cluster| cluster.0 == writer.cluster_id)
                 && has_name != Some(false)
         }
         None => {

@@ -29,8 +29,9 @@ pub(crate) struct Process {
 impl Process {
     /// Returns the IDs of the etcd servers on this machine, in order.
     pub(crate) fn list() -> Vec<u32> {
-        let mut pids: Vec<u32> =
-            procfs::pids().filter(|pid| command_line(pid).is_ok_and(|it| is_server(&it))).collect();
+        let mut pids: Vec<u32> = procfs::pids()
+            .filter(|pid| command_line(pid).is_ok_and(|command| is_server(&command)))
+            .collect();
         pids.sort_unstable();
         pids
     }
@@ -82,14 +83,19 @@ impl Process {
 
     /// Translates an absolute path of the process into one that outlives the process.
     pub(super) fn lasting_path(&self, path: &Path) -> Option<PathBuf> {
-        let id = |path: &Path| path.metadata().ok().map(|it| (it.dev(), it.ino()));
+        let id =
+            |path: &Path| path.metadata().ok().map(|metadata| (metadata.dev(), metadata.ino()));
         let current = self.current_path(path);
         let wanted = id(&current)?;
         let resolved = Path::new("/").join(current.strip_prefix(entry(self.pid, "root")).ok()?);
         // A path with its links comes first, because a renewal can point them to other files.
         let mut candidates = vec![rebase(path, Path::new("/"), &self.root)?];
-        candidates.extend([path, &resolved].into_iter().flat_map(|it| self.mount_sources(it)));
-        candidates.into_iter().find(|it| id(it) == Some(wanted) && !is_transient(it))
+        candidates.extend(
+            [path, &resolved].into_iter().flat_map(|spelling| self.mount_sources(spelling)),
+        );
+        candidates
+            .into_iter()
+            .find(|candidate| id(candidate) == Some(wanted) && !is_transient(candidate))
     }
 
     /// Returns the local paths that a file on a volume of the process may have.
@@ -97,10 +103,10 @@ impl Process {
         let local = mounts("self");
         let mut sources = Vec::new();
         // A container's root file system is removed with the container.
-        for volume in mounts(self.pid).iter().filter(|it| it.point.parent().is_some()) {
+        for volume in mounts(self.pid).iter().filter(|mount| mount.point.parent().is_some()) {
             let Some(on_device) = rebase(path, &volume.point, &volume.root) else { continue };
-            let same = local.iter().filter(|it| it.device == volume.device);
-            sources.extend(same.filter_map(|it| rebase(&on_device, &it.root, &it.point)));
+            let same = local.iter().filter(|mount| mount.device == volume.device);
+            sources.extend(same.filter_map(|mount| rebase(&on_device, &mount.root, &mount.point)));
         }
         sources
     }

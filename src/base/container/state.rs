@@ -71,8 +71,8 @@ impl State {
         // The phase stays `Running` in a crash loop, so it counts only without the container's state.
         let is_running =
             running.is_some() || own.state.is_none() && pod.phase.as_deref() == Some("Running");
-        let explanation = waiting.as_ref().or(terminated.as_ref().map(|it| &it.explanation));
-        let reason = explanation.and_then(|it| it.reason.as_deref());
+        let explanation = waiting.as_ref().or(terminated.as_ref().map(|exit| &exit.explanation));
+        let reason = explanation.and_then(|explanation| explanation.reason.as_deref());
         let status = reason.or(pod.phase.as_deref()).unwrap_or("unknown");
         let restarts = own.restart_count;
         let is_unready = is_running && own.ready == Some(false);
@@ -81,7 +81,7 @@ impl State {
         Self {
             is_running,
             status: status.to_owned(),
-            started: running.and_then(|it| time(it.started_at.as_deref())),
+            started: running.and_then(|running| time(running.started_at.as_deref())),
             restarts,
             is_restarting: status == "CrashLoopBackOff" || terminated.is_some() && restarts > 0,
             last_exit: exit.map(|exit| Exit {
@@ -118,7 +118,7 @@ impl State {
     }
 
     pub(super) fn with_events(mut self, manifest: &Manifest, mut events: Vec<Event>) -> Self {
-        let name = manifest.etcd_container().map_or("", |it| &it.name);
+        let name = manifest.etcd_container().map_or("", |container| &container.name);
         events.sort_by_key(|event| time(event.last_timestamp.as_deref()));
         for Event { last_timestamp, explanation } in events {
             let message = explanation.message.as_deref().unwrap_or_default();
@@ -127,7 +127,8 @@ impl State {
                     self.fatal_probe = Some(probe).zip(time(last_timestamp.as_deref()));
                 }
             }
-            let is_failure = explanation.reason.as_ref().is_some_and(|it| it.starts_with("Failed"));
+            let is_failure =
+                explanation.reason.as_ref().is_some_and(|reason| reason.starts_with("Failed"));
             // A Pod whose container is being created has been scheduled since.
             let is_outdated = explanation.is("FailedScheduling");
             if self.status == "ContainerCreating" && is_failure && !is_outdated {
@@ -140,7 +141,7 @@ impl State {
 
 fn etcd_status(manifest: &Manifest) -> Option<&ContainerStatus> {
     let name = &manifest.etcd_container()?.name;
-    manifest.status.container_statuses.iter().find(|it| it.name == *name)
+    manifest.status.container_statuses.iter().find(|status| status.name == *name)
 }
 
 /// Finds what keeps the kubelet from starting etcd's process.
@@ -150,17 +151,25 @@ fn obstacle(
     exit: Option<&Terminated>,
 ) -> Option<String> {
     for init in &pod.init_container_statuses {
-        if let Some(reason) = init.waiting().filter(|it| is_stuck(it)).and_then(Explanation::text) {
+        if let Some(reason) =
+            init.waiting().filter(|waiting| is_stuck(waiting)).and_then(Explanation::text)
+        {
             return Some(format!("its init container {} fails: {reason}", init.name));
         }
     }
     // In a crash loop, the process does start.
-    let not_created = waiting.filter(|it| is_stuck(it) && !it.is("CrashLoopBackOff"));
-    let not_started = exit.map(|it| &it.explanation).filter(|it| it.is("StartError"));
+    let not_created =
+        waiting.filter(|waiting| is_stuck(waiting) && !waiting.is("CrashLoopBackOff"));
+    let not_started =
+        exit.map(|exit| &exit.explanation).filter(|explanation| explanation.is("StartError"));
     let not_scheduled =
         pod.conditions.iter().find(|it| it.kind == "PodScheduled" && it.status == "False");
-    let sources =
-        [not_created, not_started, not_scheduled.map(|it| &it.explanation), Some(&pod.explanation)];
+    let sources = [
+        not_created,
+        not_started,
+        not_scheduled.map(|condition| &condition.explanation),
+        Some(&pod.explanation),
+    ];
     sources.into_iter().flatten().find_map(Explanation::text)
 }
 

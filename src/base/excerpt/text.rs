@@ -87,7 +87,7 @@ const KEY_DATA: &str = r"()(?:-----BEGIN [A-Z ]*PRIVATE KEY.*|(?:MI[GI]|MHc|MC4C
 pub(crate) fn is_key_data(value: &str) -> bool {
     static PATTERN: LazyLock<Regex> = LazyLock::new(|| compile(KEY_DATA));
     // A long path can have such letters further on.
-    PATTERN.find(value).is_some_and(|it| it.start() <= 1 || it.as_str().starts_with('-'))
+    PATTERN.find(value).is_some_and(|found| found.start() <= 1 || found.as_str().starts_with('-'))
 }
 
 /// Before a host and a port, a password can have any character. It ends at the next URL.
@@ -214,15 +214,18 @@ fn hide_arguments(text: &str) -> String {
 
 fn hide_values(text: String) -> String {
     let text = hide(&*VALUES, text);
-    let replace =
-        |it: &Captures<'_>| if PLAIN.is_match(&it[0]) { &it[0] } else { "[hidden]" }.to_owned();
+    let replace = |captures: &Captures<'_>| {
+        let quoted = &captures[0];
+        if PLAIN.is_match(quoted) { quoted.to_owned() } else { "[hidden]".to_owned() }
+    };
     QUOTED.replace_all(&text, replace).into_owned()
 }
 
 /// Splits off the last clauses if they have only [`REASON_WORDS`]. Those hold no secret, so they
 /// stay even if everything before them is hidden.
 fn split_reason(text: &str) -> (&str, &str) {
-    let is_known = |word: &str| REASON_WORDS.split(' ').any(|it| it.eq_ignore_ascii_case(word));
+    let is_known =
+        |word: &str| REASON_WORDS.split(' ').any(|known| known.eq_ignore_ascii_case(word));
     let mut start = text.len();
     for clause in text.rsplit(": ").take_while(|clause| clause.split(' ').all(is_known)) {
         start = start.saturating_sub(clause.len() + ": ".len());
@@ -249,10 +252,14 @@ fn without_logins(text: &str) -> String {
         let before_port = format!("{LOGIN_BEFORE_PORT}@({HOST}:[0-9])");
         compile(&format!(r#"(^|[\s=,('"])(?:{before_port}|[A-Za-z0-9_.-]+:[^/\s,"]+@(sha256:)?)"#))
     });
-    let keep_address = |it: &Captures<'_>| match it.get(2).or(it.get(3)).map(|it| it.as_str()) {
+    let keep_address = |captures: &Captures<'_>| {
+        let end = captures.get(2).or(captures.get(3)).map_or("", |end| end.as_str());
         // An image has a tag and a digest.
-        Some(end) if end.starts_with("sha256:") => it[0].to_owned(),
-        address => [&it[1], address.unwrap_or_default()].concat(),
+        if end.starts_with("sha256:") {
+            captures[0].to_owned()
+        } else {
+            [&captures[1], end].concat()
+        }
     };
     if text.contains('@') { LOGIN.replace_all(text, keep_address).into() } else { text.into() }
 }

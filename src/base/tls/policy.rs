@@ -4,7 +4,7 @@
 
 use tokio_rustls::rustls::CertificateError;
 use x509_parser::oid_registry as oid;
-use x509_parser::prelude::{GeneralName, X509Certificate, X509Version};
+use x509_parser::prelude::{GeneralName, NameConstraints, X509Certificate, X509Version};
 use x509_parser::public_key::PublicKey;
 use x509_parser::signature_algorithm::SignatureAlgorithm;
 
@@ -78,32 +78,35 @@ fn check_fields(certificate: &X509Certificate<'_>) -> Result<(), CertificateErro
     }
     let names =
         certificate.subject_alternative_name().map_err(|_| CertificateError::BadEncoding)?;
-    if !names.iter().flat_map(|it| &it.value.general_names).all(is_well_formed) {
+    if !names.iter().flat_map(|names| &names.value.general_names).all(is_well_formed) {
         return Err(rejected("has a malformed subject alternative name"));
     }
     let extensions =
         certificate.extensions_map().map_err(|_| rejected("has a duplicate extension"))?;
     // Reject a malformed known extension even if it is not critical, because Go always parses it.
-    if extensions
-        .values()
-        .any(|it| KNOWN_CRITICAL.contains(&it.oid) && it.parsed_extension().error().is_some())
-    {
+    if extensions.values().any(|extension| {
+        KNOWN_CRITICAL.contains(&extension.oid) && extension.parsed_extension().error().is_some()
+    }) {
         return Err(rejected("has a malformed extension"));
     }
-    let unknown_extension =
-        extensions.values().any(|it| it.critical && !KNOWN_CRITICAL.contains(&it.oid));
+    let unknown_extension = extensions
+        .values()
+        .any(|extension| extension.critical && !KNOWN_CRITICAL.contains(&extension.oid));
     let constraints = certificate.name_constraints().map_err(|_| CertificateError::BadEncoding)?;
-    let unknown_constraint = constraints.filter(|it| it.critical).is_some_and(|it| {
-        let subtrees = it.value.permitted_subtrees.iter().chain(&it.value.excluded_subtrees);
-        subtrees.flatten().any(|subtree| {
-            use GeneralName::{DNSName, IPAddress, RFC822Name, URI};
-            !matches!(subtree.base, DNSName(_) | IPAddress(_) | RFC822Name(_) | URI(_))
-        })
-    });
+    let unknown_constraint = constraints
+        .is_some_and(|extension| extension.critical && has_unknown_name_type(extension.value));
     if unknown_extension || unknown_constraint {
         return Err(CertificateError::UnhandledCriticalExtension);
     }
     Ok(())
+}
+
+fn has_unknown_name_type(constraints: &NameConstraints<'_>) -> bool {
+    use GeneralName::{DNSName, IPAddress, RFC822Name, URI};
+    let lists = constraints.permitted_subtrees.iter().chain(&constraints.excluded_subtrees);
+    lists
+        .flatten()
+        .any(|subtree| !matches!(subtree.base, DNSName(_) | IPAddress(_) | RFC822Name(_) | URI(_)))
 }
 
 fn is_well_formed(name: &GeneralName<'_>) -> bool {
@@ -142,7 +145,10 @@ pub(super) fn may_issue(issuer: &X509Certificate<'_>, intermediates: u32) -> boo
         Ok(None) => issuer.version() != X509Version::V3,
         Err(_) => false,
     };
-    is_ca && issuer.key_usage().is_ok_and(|usage| usage.is_none_or(|it| it.value.key_cert_sign()))
+    is_ca
+        && issuer
+            .key_usage()
+            .is_ok_and(|usage| usage.is_none_or(|usage| usage.value.key_cert_sign()))
 }
 
 fn has_strong_signature(certificate: &X509Certificate<'_>) -> bool {

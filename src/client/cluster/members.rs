@@ -128,10 +128,11 @@ pub(crate) const OUTSIDE_HINT: &str =
 /// Returns whether this machine is outside the members' network, as behind a tunnel: no member's own
 /// URL connects, not even that of a member that answers. The silence of the others then says nothing.
 pub(crate) fn is_outside<'l>(locations: impl IntoIterator<Item = &'l Location>) -> bool {
-    let tried: Vec<_> = locations.into_iter().filter(|it| it.own_url_connects.is_some()).collect();
-    tried.iter().all(|it| it.own_url_connects == Some(false))
-        && tried.iter().any(|it| it.status.is_ok())
-        && tried.iter().any(|it| it.status.is_err())
+    let tried: Vec<_> =
+        locations.into_iter().filter(|location| location.own_url_connects.is_some()).collect();
+    tried.iter().all(|location| location.own_url_connects == Some(false))
+        && tried.iter().any(|location| location.status.is_ok())
+        && tried.iter().any(|location| location.status.is_err())
 }
 
 impl Topology {
@@ -245,7 +246,7 @@ impl Topology {
             ..Self::classify(&vetted)
         };
         let locations =
-            join_all(topology.members.iter().map(|it| topology.locate(client, it))).await;
+            join_all(topology.members.iter().map(|member| topology.locate(client, member))).await;
         Ok(topology.members.into_iter().zip(locations).collect())
     }
 

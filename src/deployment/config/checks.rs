@@ -19,17 +19,21 @@ const LISTENERS: [Flag; 4] = [
 
 /// A check of several flags follows the checks of each one.
 const CHECKS: &[Check] = &[
-    (&[Flag::HeartbeatInterval], "greater than 0", |it| it.uint(Flag::HeartbeatInterval) > 0),
+    (&[Flag::HeartbeatInterval], "greater than 0", |values| {
+        values.uint(Flag::HeartbeatInterval) > 0
+    }),
     (
         &[Flag::ElectionTimeout, Flag::HeartbeatInterval],
         "at least five times --heartbeat-interval, and at most 50000",
-        |it| rules::election_timeout(it).is_ok(),
+        |values| rules::election_timeout(values).is_ok(),
     ),
-    (&[Flag::AutoCompactionMode], "periodic or revision", |it| rules::retention(it).is_ok()),
+    (&[Flag::AutoCompactionMode], "periodic or revision", |values| {
+        rules::retention(values).is_ok()
+    }),
     (
         &[Flag::AutoCompactionRetention],
         "a number, or a duration in h, m or s, such as 168h",
-        |it| rules::retention(it).is_ok(),
+        |values| rules::retention(values).is_ok(),
     ),
     (&[Flag::TlsMinVersion], "TLS1.2 or TLS1.3", has_valid_tls),
     (&[Flag::TlsMaxVersion], "TLS1.2 or TLS1.3", has_valid_tls),
@@ -42,21 +46,25 @@ const CHECKS: &[Check] = &[
     (&[Flag::TlsMinVersion, Flag::CipherSuites], "TLS1.2 if --cipher-suites is set", has_valid_tls),
     (&[Flag::AdvertiseClientUrls], "a list of URLs with a host", has_hosts),
     (&[Flag::InitialAdvertisePeerUrls], "a list of URLs with a host", has_hosts),
-    (&[Flag::AuthToken], "simple, or jwt with NAME=VALUE options that include sign-method", |it| {
-        rules::is_token_spec(it.text(Flag::AuthToken))
+    (
+        &[Flag::AuthToken],
+        "simple, or jwt with NAME=VALUE options that include sign-method",
+        |values| rules::is_token_spec(values.text(Flag::AuthToken)),
+    ),
+    (&[Flag::Logger], "zap", |values| rules::check_unused(values).is_ok()),
+    (&[Flag::LogLevel], "debug, info, warn, error, panic or fatal", |values| {
+        rules::log_level(values).is_some()
     }),
-    (&[Flag::Logger], "zap", |it| rules::check_unused(it).is_ok()),
-    (&[Flag::LogLevel], "debug, info, warn, error, panic or fatal", |it| {
-        rules::log_level(it).is_some()
+    (&[Flag::LogFormat], "json or console", |values| rules::check_log(values).is_ok()),
+    (&[Flag::LogOutputs], "default alone, or a list without it", |values| {
+        rules::check_log(values).is_ok()
     }),
-    (&[Flag::LogFormat], "json or console", |it| rules::check_log(it).is_ok()),
-    (&[Flag::LogOutputs], "default alone, or a list without it", |it| rules::check_log(it).is_ok()),
     (
         &[Flag::EnableLogRotation, Flag::LogOutputs],
         "false unless --log-outputs names exactly one file",
-        |it| rules::check_unused(it).is_ok(),
+        |values| rules::check_unused(values).is_ok(),
     ),
-    (&[Flag::CompactHashCheckTime], "greater than 0", |it| rules::check_unused(it).is_ok()),
+    (&[Flag::CompactHashCheckTime], "greater than 0", |values| rules::check_unused(values).is_ok()),
 ];
 
 fn has_valid_tls(values: &mut Values) -> bool {

@@ -38,7 +38,10 @@ pub(super) fn is_unit(text: &str) -> bool {
 
 /// Returns the file of an installed unit.
 pub(crate) fn find(name: &str, root: &Root) -> Option<PathBuf> {
-    DIRECTORIES.iter().map(|it| root.locate(Path::new(it).join(name))).find(|it| it.is_file())
+    DIRECTORIES
+        .iter()
+        .map(|directory| root.locate(Path::new(directory).join(name)))
+        .find(|path| path.is_file())
 }
 
 pub(super) fn read(file: &Path, text: &str, settings: &mut Settings) -> Result<Launch, Error> {
@@ -55,25 +58,23 @@ pub(super) fn read(file: &Path, text: &str, settings: &mut Settings) -> Result<L
     }
     let host = host_name(&root);
     let values = |key: &str| -> Vec<_> {
-        service.get(key).into_iter().flatten().map(|it| specifiers(it, &name, &host)).collect()
+        let lines = service.get(key).into_iter().flatten();
+        lines.map(|value| specifiers(value, &name, &host)).collect()
     };
     let line = values("ExecStart").pop().unwrap_or_default();
     let user = values("User").pop();
     let is_off = |value: &String| ["no", "false", "off", "0"].contains(&value.as_str());
-    let has_dynamic_user = values("DynamicUser").pop().is_some_and(|it| !is_off(&it));
-    settings.user_id = if has_dynamic_user {
+    let has_dynamic_user = values("DynamicUser").pop().is_some_and(|value| !is_off(&value));
+    // Such a capability overrides the modes of files.
+    let overrides_modes =
+        values("AmbientCapabilities").iter().any(|list| list.contains("CAP_DAC_"));
+    settings.user_id = if has_dynamic_user || user.is_some() && overrides_modes {
         None
+    } else if prefixes(&line).contains(['+', '!']) {
+        // With these prefixes, systemd does not apply `User`.
+        Some(0)
     } else {
-        match &user {
-            // Such a capability overrides the modes of files.
-            Some(_) if values("AmbientCapabilities").iter().any(|it| it.contains("CAP_DAC_")) => {
-                None
-            }
-            // With these prefixes, systemd does not apply `User`.
-            Some(_) if prefixes(&line).contains(['+', '!']) => Some(0),
-            Some(user) => user_id(user, &root),
-            None => Some(0),
-        }
+        user.as_ref().map_or(Some(0), |user| user_id(user, &root))
     };
     let group = values("Group").pop();
     let more = values("SupplementaryGroups").join(" ");
@@ -111,9 +112,15 @@ fn drop_ins(file: &Path, name: &str, root: &Root) -> Result<Vec<PathBuf>, Error>
     let name_d = format!("{name}.d");
     let mut directories = vec![file.with_file_name(&name_d)];
     // This machine's drop-ins do not amend a unit that was copied from elsewhere.
-    if find(name, root).is_some_and(|it| it.canonicalize().ok() == file.canonicalize().ok()) {
-        directories
-            .extend(DIRECTORIES.iter().rev().map(|it| root.locate(Path::new(it).join(&name_d))));
+    if find(name, root)
+        .is_some_and(|installed| installed.canonicalize().ok() == file.canonicalize().ok())
+    {
+        directories.extend(
+            DIRECTORIES
+                .iter()
+                .rev()
+                .map(|directory| root.locate(Path::new(directory).join(&name_d))),
+        );
     }
     let mut files = BTreeMap::new();
     for directory in &directories {
@@ -126,8 +133,8 @@ fn drop_ins(file: &Path, name: &str, root: &Root) -> Result<Vec<PathBuf>, Error>
 /// Describes the first line that has a space after its final backslash.
 fn broken_continuation(file: &Path, text: &str) -> Option<String> {
     let mut lines = text.lines().map(str::trim_start);
-    let at = lines.position(|it| {
-        !it.starts_with(['#', ';']) && !it.ends_with('\\') && it.trim_end().ends_with('\\')
+    let at = lines.position(|line| {
+        !line.starts_with(['#', ';']) && !line.ends_with('\\') && line.trim_end().ends_with('\\')
     })?;
     Some(format!(
         "{}:{}: a space follows the backslash, so systemd does not join the next line; remove it",
@@ -138,7 +145,7 @@ fn broken_continuation(file: &Path, text: &str) -> Option<String> {
 
 fn add_section(text: &str, service: &mut Service) {
     let lines: Vec<_> =
-        text.lines().map(str::trim_start).filter(|it| !it.starts_with(['#', ';'])).collect();
+        text.lines().map(str::trim_start).filter(|line| !line.starts_with(['#', ';'])).collect();
     let mut is_inside = false;
     for line in (lines.join("\n") + "\n").replace("\\\n", " ").lines() {
         if line.starts_with('[') {
@@ -264,7 +271,7 @@ pub(super) fn host_name(root: &Root) -> String {
     let text = read_named(&root.locate(file)).unwrap_or_default();
     text.lines()
         .map(str::trim)
-        .find(|it| !it.is_empty() && !it.starts_with('#'))
+        .find(|line| !line.is_empty() && !line.starts_with('#'))
         .unwrap_or(UNKNOWN)
         .to_owned()
 }
@@ -297,7 +304,7 @@ fn groups(user: &str, own: Option<String>, more: &str, root: &Root) -> Option<BT
         let Ok(number) = id.parse() else { continue };
         *groups.entry(number).or_default() |= own.is_none() && id == primary
             || members.split(',').any(|member| member.trim() == name)
-            || named.iter().any(|it| it == group || it == id);
+            || named.iter().any(|wanted| wanted == group || wanted == id);
     }
     Some(groups)
 }

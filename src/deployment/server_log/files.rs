@@ -104,11 +104,13 @@ impl LogReader {
         }
         // The kubelet links to each log from a second directory.
         let mut seen = BTreeSet::new();
-        files
-            .retain(|file| fs::metadata(file).map_or(true, |it| seen.insert((it.dev(), it.ino()))));
+        files.retain(|file| {
+            fs::metadata(file)
+                .map_or(true, |metadata| seen.insert((metadata.dev(), metadata.ino())))
+        });
         // The report cites the first copy of a record, whatever the order of the arguments.
         files.sort();
-        let total = files.iter().flat_map(fs::metadata).map(|it| it.len()).sum();
+        let total = files.iter().flat_map(fs::metadata).map(|metadata| metadata.len()).sum();
         let mut done = 0;
         let mut advance = |bytes| {
             done += bytes;
@@ -143,7 +145,7 @@ impl LogReader {
         {
             self.data_dir = directory
                 .parent()
-                .map(|it| if it == Path::new("") { ".".into() } else { it.into() });
+                .map(|parent| if parent == Path::new("") { ".".into() } else { parent.into() });
             return Ok(());
         }
         let mut entries = fs::read_dir(directory)?.collect::<io::Result<Vec<_>>>()?;
@@ -187,7 +189,7 @@ impl LogReader {
                 let result = bundle
                     .root
                     .iter()
-                    .try_for_each(|it| self.read_unpacked(name, it, depth + 1, limits));
+                    .try_for_each(|root| self.read_unpacked(name, root, depth + 1, limits));
                 self.skipped.extend(bundle.failure);
                 Ok(result?)
             }
@@ -208,7 +210,9 @@ impl LogReader {
     ) -> io::Result<()> {
         let mut files = Vec::new();
         self.list(root, &mut files)?;
-        if let Some(directory) = self.data_dir.as_mut().filter(|it| it.starts_with(root)) {
+        if let Some(directory) =
+            self.data_dir.as_mut().filter(|directory| directory.starts_with(root))
+        {
             *directory = archive.into();
         }
         for path in files {
@@ -269,10 +273,10 @@ impl LogReader {
             return Err(Error::NoRecords(Absence::new(clues, starter_errors)));
         }
         let mut harmless = BTreeMap::new();
-        for ((_, name), count) in
-            harmless_by_writer.iter().filter(|it| roster.author(it.0.0).is_some())
-        {
-            *harmless.entry(*name).or_default() += count;
+        for ((writer, name), count) in &harmless_by_writer {
+            if roster.author(*writer).is_some() {
+                *harmless.entry(*name).or_default() += count;
+            }
         }
         let unread: Vec<_> = self.skipped.iter().map(Diagnostic::to_line).collect();
         let mut notes = unread.clone();
@@ -284,19 +288,20 @@ impl LogReader {
                  use --until to see them"
             ));
         }
-        notes.extend(client_errors.map(|it| {
+        notes.extend(client_errors.map(|span| {
             format!(
                 "etcd's clients logged {}, the first at {}:{}",
-                count(it.count, "error"),
-                it.file,
-                it.line
+                count(span.count, "error"),
+                span.file,
+                span.line
             )
         }));
         if warnings.dropped > 0 {
             let dropped = warnings.dropped;
             notes.push(format!("there are too many different warnings, so {dropped} are omitted"));
         }
-        let clusters: BTreeSet<_> = roster.members.iter().filter_map(|it| it.cluster_id).collect();
+        let clusters: BTreeSet<_> =
+            roster.members.iter().filter_map(|member| member.cluster_id).collect();
         let limits = [
             (clusters.len() > 1, "these members last ran in different clusters"),
             (
@@ -310,7 +315,11 @@ impl LogReader {
             (lacks_zone || lacks_year, NO_ZONE),
             (lacks_year, "some times have no year, and are read as within the last year"),
         ];
-        notes.extend(limits.iter().filter(|limit| limit.0).map(|limit| limit.1.to_owned()));
+        for (applies, note) in limits {
+            if applies {
+                notes.push(note.to_owned());
+            }
+        }
         let slow_requests = slow.finish(&mut roster);
         let is_complete = marks.dropped_before.is_none();
         let warnings = warnings.finish(&roster);
@@ -318,7 +327,7 @@ impl LogReader {
             replay::replay(marks.finish(), is_complete, &mut roster, options);
         let is_silent = |member: &Member| {
             let version = member.version.as_deref().and_then(Version::parse_release);
-            version.is_some_and(|it| (it.major, it.minor) >= (3, 6))
+            version.is_some_and(|version| (version.major, version.minor) >= (3, 6))
         };
         if roster.members.iter().any(is_silent) {
             notes.push("etcd 3.6 and later do not log alarms; run `ekctl alarm list`".to_owned());
@@ -372,7 +381,7 @@ pub(crate) fn fuzz(bytes: &[u8]) {
     let mut reader = LogReader::new(Options::new(Time(1 << 51)));
     reader.read("input", bytes);
     if let Ok(report) = reader.finish() {
-        assert!(report.problems.iter().all(|it| it.span.first <= it.span.last));
+        assert!(report.problems.iter().all(|problem| problem.span.first <= problem.span.last));
         serde_json::to_vec(&report).expect("a report is valid JSON");
     }
 }

@@ -17,7 +17,8 @@ pub(in crate::base::container) struct Candidates<'a> {
 impl Candidates<'_> {
     /// Returns whether the services cannot matter, which saves two runs of the engine's program.
     pub(in crate::base::container) fn is_settled(&self) -> bool {
-        self.named().is_some_and(|named| self.project.as_ref().is_none_or(|it| it.owns(named)))
+        self.named()
+            .is_some_and(|named| self.project.as_ref().is_none_or(|project| project.owns(named)))
     }
 
     /// Chooses by name, by Compose service or by ID, in that order.
@@ -31,11 +32,11 @@ impl Candidates<'_> {
     }
 
     fn named(&self) -> Option<&Container> {
-        self.inspected.as_ref().filter(|it| it.name == self.name)
+        self.inspected.as_ref().filter(|container| container.name == self.name)
     }
 
     fn own_services(&self) -> Vec<Container> {
-        self.project.as_ref().map(|it| it.select(&self.services)).unwrap_or_default()
+        self.project.as_ref().map(|project| project.select(&self.services)).unwrap_or_default()
     }
 
     /// A service of the working directory's project comes before that of another project.
@@ -43,7 +44,8 @@ impl Candidates<'_> {
         let own = self.own_services();
         let services = if own.is_empty() { &self.services } else { &own };
         let name = self.name.to_owned();
-        let containers = services.iter().map(|it| &*it.name).collect::<Vec<_>>().join(", ");
+        let containers =
+            services.iter().map(|container| &*container.name).collect::<Vec<_>>().join(", ");
         match (&services[..], &self.project) {
             ([], _) => Ok(None),
             // The user means this project, which is down. A write must not reach another one.
@@ -71,7 +73,8 @@ impl Candidates<'_> {
 
     /// Lists what else the user could have meant.
     fn rivals(&self, chosen: &Container) -> Vec<String> {
-        let names = self.inspected.iter().chain(&self.services).map(|it| it.name.clone());
+        let names =
+            self.inspected.iter().chain(&self.services).map(|container| container.name.clone());
         let mut rivals: Vec<_> = names.filter(|name| *name != chosen.name).collect();
         // The project's service is also a rival while it has no container.
         if let Some(project) = &self.project

@@ -49,15 +49,18 @@ struct Summary {
 impl Summary {
     fn add_times(&mut self, times: Times) {
         let all = self.times.into_iter().chain(times);
-        self.times = all.reduce(|a, b| (a.0.min(b.0), a.1.max(b.1)));
+        self.times = all.reduce(|(first, last), (other_first, other_last)| {
+            (first.min(other_first), last.max(other_last))
+        });
     }
 
     /// Returns whether they share most of the shorter period. A corrected clock causes less overlap.
     fn is_concurrent(&self, other: &Self) -> bool {
-        self.times.zip(other.times).is_some_and(|(a, b)| {
-            let shortest = a.1.since(a.0).min(b.1.since(b.0));
-            a.1.since(b.0).min(b.1.since(a.0)) > (shortest / 2).max(Duration::from_secs(1))
-        })
+        let Some((first, last)) = self.times else { return false };
+        let Some((other_first, other_last)) = other.times else { return false };
+        let shortest = last.since(first).min(other_last.since(other_first));
+        let overlap = last.since(other_first).min(other_last.since(first));
+        overlap > (shortest / 2).max(Duration::from_secs(1))
     }
 
     fn runs_beside(&self, other: &Self) -> bool {
@@ -84,8 +87,8 @@ pub(crate) fn resolve(writers: &Writers, copies: &[(usize, usize)]) -> Roster {
     let mut resolver = Resolver::new(writers);
     resolver.find_proxies();
     let parts = &writers.parts;
-    let with_records = (0..parts.len()).filter(|it| resolver.summaries[*it].times.is_some());
-    let owners = group(with_records, |it| parts[it].origin.owner());
+    let with_records = (0..parts.len()).filter(|part| resolver.summaries[*part].times.is_some());
+    let owners = group(with_records, |part| parts[part].origin.owner());
     owners.values().for_each(|relatives| resolver.name_by_id(relatives));
     resolver.name_other_ids();
     resolver.name_by_copy(copies);
@@ -93,18 +96,20 @@ pub(crate) fn resolve(writers: &Writers, copies: &[(usize, usize)]) -> Roster {
     resolver.name_by_copy(copies);
     let originals: BTreeMap<_, _> = copies.iter().copied().collect();
     for (index, part) in parts.iter().enumerate() {
-        let original = originals.get(&index).and_then(|it| resolver.authors[*it].clone());
+        let original =
+            originals.get(&index).and_then(|original| resolver.authors[*original].clone());
         let label = || Author::Member(part.origin.label().to_owned());
-        let original = original.filter(|it| matches!(it, Author::Member(_)));
+        let original = original.filter(|author| matches!(author, Author::Member(_)));
         resolver.authors[index].get_or_insert_with(|| original.unwrap_or_else(label));
     }
-    for (name, namesakes) in group(0..parts.len(), |it| resolver.name(it).map(str::to_owned)) {
+    for (name, namesakes) in group(0..parts.len(), |part| resolver.name(part).map(str::to_owned)) {
         if let Some(name) = name {
             resolver.separate(&name, &namesakes);
         }
     }
     let names = resolver.names();
-    let authors: Vec<_> = writers.writers.iter().map(|it| resolver.author(it, &names)).collect();
+    let authors: Vec<_> =
+        writers.writers.iter().map(|writer| resolver.author(writer, &names)).collect();
     Roster::new(writers, &authors, names)
 }
 
@@ -143,15 +148,15 @@ impl<'w> Resolver<'w> {
     /// Once its start is rotated away, a proxy's log has only the records of the gRPC library.
     fn find_proxies(&mut self) {
         let parts = self.parts;
-        let logs = group(0..parts.len(), |it| parts[it].origin.log());
-        let is_grpc = |it: &Part| it.records > 0 && it.records == it.grpc_records;
+        let logs = group(0..parts.len(), |part| parts[part].origin.log());
+        let is_grpc = |part: &Part| part.records > 0 && part.records == part.grpc_records;
         let has_server = !parts.iter().all(is_grpc);
         for log in logs.values() {
-            let own = || log.iter().map(|it| &parts[*it]);
-            let is_proxy = own().all(|it| it.name.is_none() && it.id.is_none())
-                && (own().any(|it| it.is_proxy) || has_server && own().all(is_grpc));
+            let own = || log.iter().map(|part| &parts[*part]);
+            let is_proxy = own().all(|part| part.name.is_none() && part.id.is_none())
+                && (own().any(|part| part.is_proxy) || has_server && own().all(is_grpc));
             if is_proxy {
-                log.iter().for_each(|it| self.authors[*it] = Some(Author::Proxy));
+                log.iter().for_each(|part| self.authors[*part] = Some(Author::Proxy));
             }
         }
     }
@@ -173,15 +178,16 @@ impl<'w> Resolver<'w> {
     }
 
     fn has_concurrent(&self, part: usize, others: &[usize]) -> bool {
-        others.iter().any(|it| self.summaries[*it].is_concurrent(&self.summaries[part]))
+        others.iter().any(|other| self.summaries[*other].is_concurrent(&self.summaries[part]))
     }
 
     fn name_by_id(&mut self, relatives: &[usize]) {
         let parts = self.parts;
         let named =
-            Vec::from_iter(relatives.iter().copied().filter(|it| parts[*it].name.is_some()));
-        let only_name = only(named.iter().filter_map(|it| parts[*it].name.as_deref()));
-        let has_one_id = only(relatives.iter().flat_map(|it| &self.summaries[*it].ids)).is_some();
+            Vec::from_iter(relatives.iter().copied().filter(|part| parts[*part].name.is_some()));
+        let only_name = only(named.iter().filter_map(|part| parts[*part].name.as_deref()));
+        let has_one_id =
+            only(relatives.iter().flat_map(|part| &self.summaries[*part].ids)).is_some();
         for &index in relatives {
             let (Some(id), None) = (parts[index].id, &self.authors[index]) else { continue };
             let mut name = self.logged_name(id);
@@ -211,7 +217,8 @@ impl<'w> Resolver<'w> {
     }
 
     fn name_by_copy(&mut self, copies: &[(usize, usize)]) {
-        for (to, from) in copies.iter().map(|it| (it.1, it.0)).chain(copies.iter().copied()) {
+        let reversed = copies.iter().map(|&(copy, original)| (original, copy));
+        for (to, from) in reversed.chain(copies.iter().copied()) {
             if self.authors[to].is_none() && self.name(from).is_some() {
                 self.authors[to] = self.authors[from].clone();
             }
@@ -224,11 +231,11 @@ impl<'w> Resolver<'w> {
 
     fn name_by_relatives(&mut self, relatives: &[usize]) {
         let (decided, open): (Vec<usize>, Vec<usize>) =
-            relatives.iter().partition(|it| self.authors[**it].is_some());
+            relatives.iter().partition(|part| self.authors[**part].is_some());
         if decided.is_empty() {
             return;
         }
-        let author = only(decided.iter().filter_map(|it| self.authors[*it].clone()));
+        let author = only(decided.iter().filter_map(|part| self.authors[*part].clone()));
         for index in open {
             let origin = &self.parts[index].origin;
             let is_proven = !origin.source.is_empty() || !self.has_concurrent(index, &decided);
@@ -251,7 +258,7 @@ impl<'w> Resolver<'w> {
     fn separate(&mut self, name: &str, namesakes: &[usize]) {
         let parts = self.parts;
         let renamed = |label: &str| Author::Member(format!("{name} ({label})"));
-        let logs = group(namesakes.iter().copied(), |it| parts[it].origin.log());
+        let logs = group(namesakes.iter().copied(), |part| parts[part].origin.log());
         if logs.values().any(|log| self.has_concurrent_ids(log)) {
             for &index in namesakes {
                 let author = parts[index].id.map(|id| renamed(&Id(id).to_string()));
@@ -259,23 +266,29 @@ impl<'w> Resolver<'w> {
             }
             return;
         }
-        let totals = Vec::from_iter(logs.values().map(|it| (&parts[it[0]].origin, self.total(it))));
-        if !totals.iter().any(|a| totals.iter().any(|b| a.1.is_other_member(&b.1))) {
+        let totals =
+            Vec::from_iter(logs.values().map(|log| (&parts[log[0]].origin, self.total(log))));
+        let has_other_member =
+            |total: &Summary| totals.iter().any(|(_, other)| total.is_other_member(other));
+        if !totals.iter().any(|(_, total)| has_other_member(total)) {
             return;
         }
-        for (log, own) in logs.values().zip(&totals) {
-            let is_same =
-                |it: &Summary| !it.ids.is_disjoint(&own.1.ids) && !it.is_other_member(&own.1);
-            let origin = totals.iter().find(|it| is_same(&it.1)).unwrap_or(own).0;
-            let is_unique = totals.iter().filter(|it| it.0.label() == origin.label()).count() == 1;
+        for (log, (own_origin, own)) in logs.values().zip(&totals) {
+            // All logs of one member take the label of its first log.
+            let is_same_member =
+                |other: &Summary| !other.ids.is_disjoint(&own.ids) && !other.is_other_member(own);
+            let first = totals.iter().find(|(_, other)| is_same_member(other));
+            let origin = first.map_or(*own_origin, |(origin, _)| *origin);
+            let is_unique =
+                totals.iter().filter(|(other, _)| other.label() == origin.label()).count() == 1;
             let author = renamed(if is_unique { origin.label() } else { &origin.family });
-            log.iter().for_each(|it| self.authors[*it] = Some(author.clone()));
+            log.iter().for_each(|part| self.authors[*part] = Some(author.clone()));
         }
     }
 
     fn total(&self, parts: &[usize]) -> Summary {
         let mut total = Summary::default();
-        for summary in parts.iter().map(|it| &self.summaries[*it]) {
+        for summary in parts.iter().map(|part| &self.summaries[*part]) {
             total.add_times(summary.times);
             total.ids.extend(&summary.ids);
             total.clusters.extend(&summary.clusters);
@@ -285,15 +298,19 @@ impl<'w> Resolver<'w> {
 
     /// Returns the best name for each ID.
     fn names(&self) -> BTreeMap<u64, String> {
-        let ids = self.summaries.iter().flat_map(|it| &it.ids).chain(self.writers.addresses.keys());
+        let ids = self
+            .summaries
+            .iter()
+            .flat_map(|summary| &summary.ids)
+            .chain(self.writers.addresses.keys());
         let mut names = BTreeMap::from_iter(ids.map(|id| (*id, self.id_name(*id))));
         let mut parts = Vec::from_iter(self.summaries.iter().enumerate());
-        parts.sort_by_key(|it| it.1.times.map(|times| times.1));
+        parts.sort_by_key(|(_, summary)| summary.times.map(|(_, last)| last));
         for (index, summary) in parts {
             names.extend(summary.ids.iter().filter_map(|id| Some((*id, self.name(index)?.into()))));
         }
         // A clone logs the ID of another member, to which the peers still refer.
-        for (id, own) in self.own_names.iter().filter(|it| it.1.len() > 1) {
+        for (id, own) in self.own_names.iter().filter(|(_, own)| own.len() > 1) {
             let listed = self.listed_name(*id).filter(|name| own.contains(name));
             names.extend(listed.map(|name| (*id, name.to_owned())));
         }

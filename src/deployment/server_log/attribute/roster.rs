@@ -47,7 +47,8 @@ impl Roster {
     /// `authors` has the author of each writer.
     pub(crate) fn new(all: &Writers, authors: &[Author], names: BTreeMap<u64, String>) -> Self {
         let Writers { writers, parts, .. } = all;
-        let clusters = BTreeSet::from_iter(writers.iter().filter_map(|it| it.claim.cluster));
+        let clusters =
+            BTreeSet::from_iter(writers.iter().filter_map(|writer| writer.claim.cluster));
         let mut roster = Self {
             by_writer: vec![None; writers.len()],
             interleaved: !all.mixed_streams.is_empty(),
@@ -58,13 +59,13 @@ impl Roster {
         };
         let is_unknown = |writer: usize| matches!(authors[writer], Author::Unknown(_));
         let mut logs = BTreeMap::new();
-        for (author, mut own) in group(0..writers.len(), |it| &authors[it]) {
+        for (author, mut own) in group(0..writers.len(), |writer| &authors[writer]) {
             let (Author::Member(name) | Author::Unknown(name)) = author else {
-                let own = BTreeSet::from_iter(own.iter().map(|it| writers[*it].part));
-                roster.proxy_records = Some(own.iter().map(|it| parts[*it].records).sum());
+                let own = BTreeSet::from_iter(own.iter().map(|writer| writers[*writer].part));
+                roster.proxy_records = Some(own.iter().map(|part| parts[*part].records).sum());
                 continue;
             };
-            if own.iter().all(|it| writers[*it].times.is_none()) {
+            if own.iter().all(|writer| writers[*writer].times.is_none()) {
                 continue;
             }
             for &index in &own {
@@ -77,8 +78,8 @@ impl Roster {
                 roster.by_writer[index] = (!is_copy).then_some(attribution);
                 roster.has_copies |= is_copy;
             }
-            own.retain(|it| writers[*it].times.is_some());
-            own.sort_by_key(|it| writers[*it].times.map(|times| times.1));
+            own.retain(|writer| writers[*writer].times.is_some());
+            own.sort_by_key(|writer| writers[*writer].times.map(|(_, last)| last));
             roster.members.push(member(name, all, &own));
             if matches!(author, Author::Member(_)) {
                 roster.known += 1;
@@ -117,16 +118,17 @@ impl Roster {
 
 /// `own` has the member's writers, sorted by the time of their last record.
 fn member(name: &str, all: &Writers, own: &[usize]) -> Member {
-    let writers = || own.iter().rev().map(|it| &all.writers[*it]);
-    let times = || writers().filter_map(|it| it.times).filter(|it| it.1 != Time::UNKNOWN);
-    let files: BTreeSet<_> = writers().map(|it| &*all.parts[it.part].origin.file).collect();
+    let writers = || own.iter().rev().map(|writer| &all.writers[*writer]);
+    let times =
+        || writers().filter_map(|writer| writer.times).filter(|(_, last)| *last != Time::UNKNOWN);
+    let files: BTreeSet<_> = writers().map(|writer| &*all.parts[writer.part].origin.file).collect();
     Member {
         name: name.to_owned(),
-        id: writers().find_map(|it| it.claim.id).map(Id),
-        cluster_id: writers().find_map(|it| it.claim.cluster).map(Id),
+        id: writers().find_map(|writer| writer.claim.id).map(Id),
+        cluster_id: writers().find_map(|writer| writer.claim.cluster).map(Id),
         version: None,
-        first: times().map(|times| times.0).min().unwrap_or(Time::UNKNOWN),
-        last: times().map(|times| times.1).max().unwrap_or(Time::UNKNOWN),
+        first: times().map(|(first, _)| first).min().unwrap_or(Time::UNKNOWN),
+        last: times().map(|(_, last)| last).max().unwrap_or(Time::UNKNOWN),
         files: files.into_iter().map(str::to_owned).collect(),
         last_start: None,
         defragmenting_since: None,

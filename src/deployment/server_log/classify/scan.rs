@@ -51,7 +51,9 @@ impl Clock {
 
     fn estimate(self, stamp: Option<Stamp>, now: Time) -> Time {
         let Some((time, anchor)) = self.anchor else {
-            return stamp.and_then(|it| it.resolve(now.plus_days(1))).unwrap_or(Time::UNKNOWN);
+            return stamp
+                .and_then(|stamp| stamp.resolve(now.plus_days(1)))
+                .unwrap_or(Time::UNKNOWN);
         };
         // Only the difference counts, because the prefix may be in another zone.
         let [from, to] = [anchor, stamp].map(|stamp| stamp?.resolve(time.plus_days(183)));
@@ -130,8 +132,9 @@ pub(crate) fn scan(
         let is_silent = |program: &&Program| program.has_records && program.request_rate.is_empty();
         requests.silent_logs += scanner.programs.iter().filter(is_silent).count() as u64;
     }
-    let has_etcd =
-        |source: &str| scanner.programs.iter().any(|it| it.source == source && it.has_records);
+    let has_etcd = |source: &str| {
+        scanner.programs.iter().any(|program| program.source == source && program.has_records)
+    };
     scanner.collector.starters.close(file, has_etcd);
     result
 }
@@ -166,9 +169,11 @@ impl Scanner<'_> {
 
     /// A line without a header does not show where an unknown prefix ends, but earlier lines do.
     fn split_source<'a>(&self, prefix: Prefix<'a>, text: &'a str) -> (Prefix<'a>, &'a str) {
+        if !prefix.source.is_empty() {
+            return (prefix, text);
+        }
         let line = text.trim_start_matches('[');
-        let mut known =
-            self.programs.iter().filter(|it| prefix.source.is_empty() && !it.source.is_empty());
+        let mut known = self.programs.iter().filter(|program| !program.source.is_empty());
         let split = known.find_map(|program| {
             let rest = line.strip_prefix(&program.source)?.strip_prefix([' ', ':', ']'])?;
             Some((Prefix { source: &line[..program.source.len()], ..prefix }, rest))
@@ -178,9 +183,9 @@ impl Scanner<'_> {
 
     fn find(&self, prefix: Prefix<'_>) -> Option<usize> {
         let is_same = |a: &str, b: &str| a.bytes().eq(b.bytes());
-        self.programs
-            .iter()
-            .position(|it| is_same(&it.source, prefix.source) && is_same(&it.name, prefix.program))
+        self.programs.iter().position(|known| {
+            is_same(&known.source, prefix.source) && is_same(&known.name, prefix.program)
+        })
     }
 
     fn find_or_add(&mut self, prefix: Prefix<'_>) -> usize {
@@ -308,8 +313,8 @@ impl Scanner<'_> {
         if !is_etcds || prefix.program == "etcd" {
             let now = self.collector.options.now;
             let span = || {
-                let program = self.programs.iter().find(|it| it.source == prefix.source);
-                let clock = program.map_or(self.first_clock, |it| it.clock);
+                let program = self.programs.iter().find(|known| known.source == prefix.source);
+                let clock = program.map_or(self.first_clock, |program| program.clock);
                 Span::at(clock.estimate(prefix.stamp, now), &self.file, prefix.line)
             };
             self.collector.starters.line(prefix, text, &span);
@@ -319,7 +324,9 @@ impl Scanner<'_> {
 
     /// An embedded etcd returns its error, and the program around it logs that.
     fn embedder_exit(&mut self, prefix: Prefix<'_>, message: &str) {
-        let Some(program) = self.find(prefix).map(|it| &mut self.programs[it]) else { return };
+        let Some(program) = self.find(prefix).map(|index| &mut self.programs[index]) else {
+            return;
+        };
         if program.stream.is_embedded || program.has_records && !program.name.is_empty() {
             let kind = CauseId::of_exit(message);
             let detail = Excerpt::new(message, Origin::Unknown);
@@ -347,7 +354,9 @@ impl Scanner<'_> {
 
     /// systemd reports exits that etcd cannot, such as one by SIGKILL.
     fn unit_end(&mut self, prefix: Prefix<'_>, message: &str) {
-        let Some(program) = self.find(prefix).map(|it| &mut self.programs[it]) else { return };
+        let Some(program) = self.find(prefix).map(|index| &mut self.programs[index]) else {
+            return;
+        };
         let time = program.clock.estimate(prefix.stamp, self.collector.options.now);
         // An embedded etcd does not always log its stop.
         if matches!(message, "Deactivated successfully." | "Succeeded.") && program.has_records {

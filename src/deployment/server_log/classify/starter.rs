@@ -119,7 +119,9 @@ impl Starters {
     /// Notes that a start succeeded, so that the errors before it are over.
     pub(crate) fn ready(&mut self, (family, source): (&str, &str), time: Time) {
         if let Some(source) = self.sources.get_mut(source) {
-            source.error.take_if(|it| it.span.last == Time::UNKNOWN || it.span.last <= time);
+            source
+                .error
+                .take_if(|error| error.span.last == Time::UNKNOWN || error.span.last <= time);
         }
         if time != Time::UNKNOWN {
             let latest = self.ready.entry((family.into(), source.into())).or_insert(time);
@@ -161,7 +163,7 @@ impl Starters {
         // Such a script can also wait forever, with a warning that says for what.
         // A later step shows that it did not wait.
         if is_script && text.contains(" INFO ") {
-            source.error.take_if(|it| it.text.contains(" WARN "));
+            source.error.take_if(|error| error.text.contains(" WARN "));
         }
         let may_be_waiting = is_script
             && text.contains(" WARN ")
@@ -210,11 +212,14 @@ impl Starters {
         let mut errors = self.errors;
         // A file with several prefixes holds the logs of unrelated programs.
         let files = self.unrelated.chunk_by(|a, b| a.span.file == b.span.file);
-        let named = files.filter(|it| it.len() == 1 && is_named(&it[0].span.file)).flatten();
-        errors.extend(named.filter(|it| it.source.is_none() || self.ready.is_empty()).cloned());
-        errors.sort_by_key(|it| it.span.last);
+        let named = files
+            .filter(|file_errors| file_errors.len() == 1 && is_named(&file_errors[0].span.file))
+            .flatten();
+        errors
+            .extend(named.filter(|error| error.source.is_none() || self.ready.is_empty()).cloned());
+        errors.sort_by_key(|error| error.span.last);
         let mut latest = BTreeMap::new();
-        for error in errors.into_iter().filter(|it| !options.is_late(it.span.last)) {
+        for error in errors.into_iter().filter(|error| !options.is_late(error.span.last)) {
             let log = (file_family(&error.span.file), error.source.clone().unwrap_or_default());
             if self.ready.get(&log).is_none_or(|ready| *ready <= error.span.last) {
                 latest.insert(log, error);
@@ -231,7 +236,7 @@ impl Starters {
 impl Source {
     fn fail(&mut self, error: RawError) {
         // An export can have the newest line first.
-        let is_newer = |it: &RawError| !it.span.last.since(error.span.last).is_zero();
+        let is_newer = |known: &RawError| !known.span.last.since(error.span.last).is_zero();
         if !self.error.as_ref().is_some_and(is_newer) {
             self.error = Some(error);
             self.later_lines = 0;
@@ -243,7 +248,7 @@ impl Source {
     fn unit(&mut self, message: &str, error: RawError) {
         self.runs_etcd = true;
         let is_exit = message.contains("rocess exited, ")
-            && !["status=0/", "status=15/"].iter().any(|it| message.contains(it));
+            && !["status=0/", "status=15/"].iter().any(|status| message.contains(status));
         let is_result = message.starts_with("Failed with result");
         let is_first =
             self.error.is_none() || self.is_retried || self.later_lines > MAX_LATER_LINES;

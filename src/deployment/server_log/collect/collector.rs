@@ -116,7 +116,7 @@ impl Collector {
             self.lines.cut += 1;
         }
         self.lacks_zone |= matches!(record.format, Format::Capnslog | Format::Raft);
-        let known = known.filter(|it| it.meaning != Meaning::Name || stream.awaits_name);
+        let known = known.filter(|known| known.meaning != Meaning::Name || stream.awaits_name);
         let meaning = known.map(|known| known.meaning);
         let writer = self.identify(stream, record, known, time);
         if matches!(meaning, Some(Meaning::Routine | Meaning::SlowApply))
@@ -313,8 +313,9 @@ impl Collector {
                 let allowed = interval.duration().unwrap_or_default().saturating_mul(2);
                 let symptom =
                     self.marks.symptom(place, Subject::new(kind, peer.id()), Proof::Direct);
-                symptom.longest =
-                    symptom.longest.max(delay.duration().map(|it| it.saturating_add(allowed)));
+                symptom.longest = symptom
+                    .longest
+                    .max(delay.duration().map(|excess| excess.saturating_add(allowed)));
                 if kind == CauseId::SlowSync {
                     self.slow.sync(place);
                 }
@@ -377,7 +378,7 @@ impl Collector {
         let kind = match CauseId::of_tls(error.0) {
             Some(kind) => kind,
             // Go begins the error of a socket with the failed operation.
-            None if ["read ", "write "].iter().any(|it| error.0.starts_with(it)) => {
+            None if ["read ", "write "].iter().any(|operation| error.0.starts_with(operation)) => {
                 CauseId::StalledHandshake
             }
             None => CauseId::FailedHandshake,
@@ -410,7 +411,7 @@ fn describe(symptom: &mut Symptom, error: Value<'_>) {
             Some("failed") => text.split_once(" ("),
             _ => None,
         };
-        let text = cause.map_or(&*text, |it| it.1);
+        let text = cause.map_or(&*text, |(_, cause)| cause);
         let is_unbalanced = text.matches(')').count() > text.matches('(').count();
         let text = if is_unbalanced { text.strip_suffix(')').unwrap_or(text) } else { text };
         symptom.detail = Some(Excerpt::new(text, Origin::Known));
@@ -437,8 +438,8 @@ fn fact_of(record: &Record<'_>, known: &Match<'_>) -> Option<Fact> {
     let term = || field("term").0.trim_end().parse().ok();
     Some(match known.meaning {
         Meaning::Start(step) => {
-            let version =
-                Some(truncate(field("etcd-version").0.trim_end(), 32)).filter(|it| !it.is_empty());
+            let version = Some(truncate(field("etcd-version").0.trim_end(), 32))
+                .filter(|version| !version.is_empty());
             Fact::Start { step, version: version.map(str::to_owned) }
         }
         Meaning::ForceNewCluster => Fact::Event(EventKind::ForcedNewCluster),

@@ -127,7 +127,7 @@ impl Slow {
         if (!error.is_empty() || response.0.starts_with("error:")) && took >= Some(SLOW) {
             self.counts.entry(place.writer).or_default().failed += 1;
         }
-        let number = |name| split_at(response.0, name).and_then(|it| Value(it.1).number());
+        let number = |name| split_at(response.0, name).and_then(|(_, rest)| Value(rest).number());
         let class = if is_cut && response.is_empty() {
             Class::Other
         } else if text.starts_with("key:") {
@@ -170,7 +170,7 @@ impl Slow {
         let keys = if class != Class::Range || text.contains("count_only:true") {
             0
         } else {
-            let limit = split_at(text, " limit:").and_then(|it| Value(it.1).number());
+            let limit = split_at(text, " limit:").and_then(|(_, rest)| Value(rest).number());
             keys.min(limit.unwrap_or(keys))
         };
         self.add(
@@ -224,7 +224,9 @@ impl Slow {
     fn add_expensive(&mut self, place: Place<'_>, source: Source, request: &Request<'_>) {
         if self.groups.len() >= MAX_GROUPS {
             let mut groups: Vec<_> = self.groups.drain().collect();
-            groups.select_nth_unstable_by_key(MAX_GROUPS / 2, |it| Reverse(it.1.bytes.total()));
+            groups.select_nth_unstable_by_key(MAX_GROUPS / 2, |(_, group)| {
+                Reverse(group.bytes.total())
+            });
             self.groups.extend(groups.into_iter().take(MAX_GROUPS / 2));
             self.dropped_prefixes = true;
         }
@@ -240,10 +242,11 @@ impl Slow {
         group.count.add(source, 1);
         group.bytes.add(source, request.bytes);
         add_address(&mut group.clients, host_of(request.client));
-        let prefix = prefix_of(request.text).map(|it| truncate(it, MAX_PREFIX_BYTES).to_owned());
+        let prefix =
+            prefix_of(request.text).map(|prefix| truncate(prefix, MAX_PREFIX_BYTES).to_owned());
         self.groups
             .entry((place.writer, prefix))
-            .and_modify(|it| it.merge(&group))
+            .and_modify(|known| known.merge(&group))
             .or_insert(group);
     }
 
@@ -273,7 +276,7 @@ impl Slow {
         let mut groups = BTreeMap::<_, Group>::new();
         for ((writer, prefix), group) in self.groups {
             let Some(name) = name(writer) else { continue };
-            groups.entry((name, prefix)).and_modify(|it| it.merge(&group)).or_insert(group);
+            groups.entry((name, prefix)).and_modify(|known| known.merge(&group)).or_insert(group);
         }
         let mut expensive =
             Vec::from_iter(groups.into_iter().map(|((member, prefix), mut group)| {

@@ -81,7 +81,10 @@ impl Episodes {
 
     /// Ends the chosen episodes, unless they have a record after `time`.
     pub(crate) fn end(&mut self, time: Time, chosen: impl Fn(&Episode) -> bool) {
-        self.close(|it| it.span.last <= time && chosen(it), |it| it.ended = Some(time));
+        self.close(
+            |episode| episode.span.last <= time && chosen(episode),
+            |episode| episode.ended = Some(time),
+        );
     }
 
     /// Marks the chosen episodes as expected.
@@ -96,7 +99,8 @@ impl Episodes {
 
     /// Keeps later records from extending the chosen episodes.
     fn close(&mut self, chosen: impl Fn(&Episode) -> bool, change: impl Fn(&mut Episode)) {
-        let keys: Vec<_> = self.open.iter().filter(|it| chosen(it.1)).map(|it| *it.0).collect();
+        let keys: Vec<_> =
+            self.open.iter().filter(|(_, episode)| chosen(episode)).map(|(key, _)| *key).collect();
         for mut episode in keys.iter().filter_map(|key| self.open.remove(key)) {
             change(&mut episode);
             if episode.is_problem() && (episode.ended.is_none() || episode.ended >= self.since) {
@@ -137,8 +141,14 @@ impl Episodes {
             }
         }));
         fold_denials(&mut problems);
-        problems.sort_by_cached_key(|it| {
-            (it.kind, it.phase, it.member.clone(), it.peer.clone(), it.span.first)
+        problems.sort_by_cached_key(|problem| {
+            (
+                problem.kind,
+                problem.phase,
+                problem.member.clone(),
+                problem.peer.clone(),
+                problem.span.first,
+            )
         });
         problems
     }
@@ -146,10 +156,12 @@ impl Episodes {
 
 /// etcd logs the write of an unknown user twice. A later denial shows that the user now exists.
 fn fold_denials(problems: &mut Vec<Problem>) {
-    let (unknown, others): (Vec<_>, Vec<_>) =
-        std::mem::take(problems).into_iter().partition(|it| it.kind == CauseId::UnknownUser);
+    let (unknown, others): (Vec<_>, Vec<_>) = std::mem::take(problems)
+        .into_iter()
+        .partition(|problem| problem.kind == CauseId::UnknownUser);
     let key = |problem: &Problem| (problem.member.clone(), problem.user.clone());
-    let mut unknown = BTreeMap::from_iter(unknown.into_iter().map(|it| (key(&it), it)));
+    let mut unknown =
+        BTreeMap::from_iter(unknown.into_iter().map(|problem| (key(&problem), problem)));
     for problem in others {
         if problem.kind == CauseId::DeniedWrite
             && let Some(cause) = unknown.get_mut(&key(&problem))

@@ -126,7 +126,8 @@ pub(crate) fn replay(
 ) -> (Vec<Problem>, Vec<Event>, Vec<Leader>, Settings) {
     let mut throwaways = Throwaways::default();
     marks.retain_mut(|Mark { writer, span, fact }| {
-        roster.by_writer[*writer].is_some_and(|it| throwaways.admit(it.log, fact, span.first))
+        roster.by_writer[*writer]
+            .is_some_and(|attribution| throwaways.admit(attribution.log, fact, span.first))
     });
     let mut history = History {
         options,
@@ -150,7 +151,9 @@ pub(crate) fn replay(
     }
     drop(marks);
     (0..history.roster.known).for_each(|member| history.report_loops(member));
-    for (member, process) in history.processes.iter().enumerate().filter(|it| it.1.is_starting()) {
+    for (member, process) in
+        history.processes.iter().enumerate().filter(|(_, process)| process.is_starting())
+    {
         let is_receiving = history.is_receiving(member);
         let text = &mut history.events[process.event].text;
         if is_receiving {
@@ -225,9 +228,9 @@ impl History<'_> {
                 self.processes[member].links.insert(peer, time);
                 self.end_link_problems(member, peer, time);
             }
-            Fact::Disarmed(kind) => {
-                self.episodes.end(time, |it| it.symptom.subject.kind == kind && it.member == member)
-            }
+            Fact::Disarmed(kind) => self.episodes.end(time, |episode| {
+                episode.symptom.subject.kind == kind && episode.member == member
+            }),
         }
     }
 
@@ -272,13 +275,13 @@ impl History<'_> {
         // After a partition, the old connections can resume without a record. It is over when both
         // sides have learned of the same new term.
         let is_in_term = |member: usize| self.processes[member].term == sighting.term;
-        self.episodes.end(span.first, |it| match it.symptom.subject {
-            Subject { kind: CauseId::NoLeader, .. } => it.member == member,
+        self.episodes.end(span.first, |episode| match episode.symptom.subject {
+            Subject { kind: CauseId::NoLeader, .. } => episode.member == member,
             Subject { kind: CauseId::UnreachablePeer, peer: Some(id), .. } => {
                 let peer = self.roster.find(id);
                 sighting.term > previous
-                    && (it.member == member || peer == Some(member))
-                    && is_in_term(it.member)
+                    && (episode.member == member || peer == Some(member))
+                    && is_in_term(episode.member)
                     && (id == sighting.id || peer.is_some_and(is_in_term))
             }
             _ => false,
@@ -289,14 +292,14 @@ impl History<'_> {
         let time = span.first;
         if let (EventKind::Removed, Some(id)) = (change, id) {
             // The removed member can close its connections before this one applies the change.
-            self.episodes.excuse(|it| {
-                let Subject { kind, peer, .. } = it.symptom.subject;
-                let is_exit = (kind, it.phase) == (CauseId::RemovedMember, Phase::Exit)
-                    && it.member != member
-                    && self.roster.find(id) == Some(it.member)
+            self.episodes.excuse(|episode| {
+                let Subject { kind, peer, .. } = episode.symptom.subject;
+                let is_exit = (kind, episode.phase) == (CauseId::RemovedMember, Phase::Exit)
+                    && episode.member != member
+                    && self.roster.find(id) == Some(episode.member)
                     && !self.processes[member].is_starting();
                 (peer == Some(id) && kind != CauseId::Eviction || is_exit)
-                    && time.since(it.span.first) <= MAX_SKEW
+                    && time.since(episode.span.first) <= MAX_SKEW
             });
             self.end_link_problems(member, id, time);
         }
@@ -322,15 +325,15 @@ impl History<'_> {
     }
 
     fn end_link_problems(&mut self, member: usize, peer: u64, time: Time) {
-        self.episodes.end(time, |it| {
-            let subject = it.symptom.subject;
-            it.member == member
+        self.episodes.end(time, |episode| {
+            let subject = episode.symptom.subject;
+            episode.member == member
                 && match subject.kind {
                     CauseId::ClusterIdMismatch => true,
                     CauseId::ClockDrift | CauseId::Eviction => false,
                     // A received connection has only an address.
                     kind if kind.is_in(Group::Tls) && subject.peer.is_none() => {
-                        self.roster.are_peer_hosts(&it.symptom.addresses, peer)
+                        self.roster.are_peer_hosts(&episode.symptom.addresses, peer)
                     }
                     // A restore gives the peer a new ID.
                     _ => subject.peer.is_some_and(|id| self.roster.is_same(id, peer)),

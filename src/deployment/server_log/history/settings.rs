@@ -66,7 +66,7 @@ impl Logged {
             // etcd leaves the first empty once it has data, and the second before 3.5.
             let is_omitted =
                 value.is_empty() && matches!(name, "initial-cluster" | "auto-compaction-mode");
-            if !is_omitted && let Some(index) = names().position(|it| it == name) {
+            if !is_omitted && let Some(index) = names().position(|known| known == name) {
                 let value = if value.len() > MAX_VALUE_BYTES { "[too long]" } else { value.trim() };
                 lines.extend([&index.to_string(), " ", value, "\n"]);
             }
@@ -117,7 +117,7 @@ impl Tracker {
                 self.values.entry((index, setting)).or_insert_with(|| (value.into(), start));
             known.1 = start;
             if known.0 != value {
-                let [from, to] = [&known.0, value].map(|it| normalize(setting, it));
+                let [from, to] = [&known.0, value].map(|text| normalize(setting, text));
                 if from != to {
                     let member = member.name.clone();
                     changes.push(SettingChange { member, setting, from, to, span: span.clone() });
@@ -155,13 +155,15 @@ impl Tracker {
 }
 
 fn differences(members: &[Member]) -> Vec<SettingDifference> {
-    let only_cluster = only(members.iter().filter_map(|it| it.cluster_id));
+    let only_cluster = only(members.iter().filter_map(|member| member.cluster_id));
     let mut differences = Vec::new();
-    for cluster in group(0..members.len(), |it| members[it].cluster_id.or(only_cluster)).values() {
+    for cluster in
+        group(0..members.len(), |index| members[index].cluster_id.or(only_cluster)).values()
+    {
         for setting in SHARED {
             let values = BTreeMap::from_iter(cluster.iter().filter_map(|index| {
                 let start = members[*index].last_start.as_ref();
-                let start = start.filter(|it| it.failure != Some(CauseId::RemovedMember))?;
+                let start = start.filter(|start| start.failure != Some(CauseId::RemovedMember))?;
                 Some((members[*index].name.clone(), start.settings.get(setting)?.clone()))
             }));
             if !values.is_empty() && only(values.values()).is_none() {

@@ -164,15 +164,16 @@ impl Search {
         let is_known_field = self.field.as_ref() == Some(&frame.name);
         let is_line = if holds_record(text) {
             // Some collectors keep the original line in a second field.
-            if !is_known_field && self.pending.last().is_some_and(|it| it.text == text) {
+            if !is_known_field && self.pending.last().is_some_and(|last| last.text == text) {
                 return true;
             }
             self.field = Some(frame.name.clone());
             true
         } else {
             // Loki pairs each line with a timestamp in an array.
-            (is_known_field || USUAL_FIELDS.iter().any(|it| it.eq_ignore_ascii_case(&frame.name)))
-                && !text.bytes().all(|it| it.is_ascii_digit())
+            (is_known_field
+                || USUAL_FIELDS.iter().any(|usual| usual.eq_ignore_ascii_case(&frame.name)))
+                && !text.bytes().all(|byte| byte.is_ascii_digit())
         };
         if is_line {
             self.push(text.to_owned(), line);
@@ -202,7 +203,7 @@ impl Search {
             // etcd has fields such as `host` too.
             labels = if labels.has_pod() { labels } else { Labels::default() };
         }
-        self.pending[start..].iter_mut().for_each(|it| it.labels.fill(&labels));
+        self.pending[start..].iter_mut().for_each(|line| line.labels.fill(&labels));
         match self.frames.last_mut() {
             // The elements of an array are separate entries, which share no labels.
             Some(parent) if !parent.is_array && !is_array && start == self.pending.len() => {
@@ -216,7 +217,7 @@ impl Search {
 
     pub(crate) fn limit_memory(&mut self) {
         // Only an array is between two entries. An object gets more room to reach its labels.
-        let factor = if self.frames.last().is_some_and(|it| it.is_array) { 1 } else { 2 };
+        let factor = if self.frames.last().is_some_and(|frame| frame.is_array) { 1 } else { 2 };
         if self.pending_bytes > factor * MAX_PENDING_BYTES {
             self.release();
         }
@@ -225,7 +226,7 @@ impl Search {
     fn release(&mut self) {
         for frame in self.frames.iter_mut().rev() {
             let lines = &mut self.pending[std::mem::take(&mut frame.start)..];
-            lines.iter_mut().for_each(|it| it.labels.fill(&frame.labels));
+            lines.iter_mut().for_each(|line| line.labels.fill(&frame.labels));
         }
         self.found.append(&mut self.pending);
         self.pending_bytes = 0;
@@ -252,11 +253,11 @@ impl Table {
         if line.contains([':', '{', '=']) || line.contains(", ") {
             return None;
         }
-        let mut table = Self::new(line.bytes().find(|it| b",;\t".contains(it))?);
+        let mut table = Self::new(line.bytes().find(|byte| b",;\t".contains(byte))?);
         table.headings = table.split(line)?;
         let line = line.to_ascii_lowercase();
         let mut words = USUAL_FIELDS.iter().chain(&["time", "date", "pod", "host"]);
-        words.any(|it| line.contains(it)).then_some(table)
+        words.any(|word| line.contains(word)).then_some(table)
     }
 
     /// Recognizes a row by a quoted cell that starts with JSON or with a record of etcd 3.4.

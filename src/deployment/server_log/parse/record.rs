@@ -91,12 +91,13 @@ impl<'a> Record<'a> {
     fn any_json(text: &'a str) -> Option<Self> {
         let fields = Members(text);
         let [level, ts, caller, message] =
-            fields.get(["level", "ts", "caller", "msg"]).map(|it| it.0);
+            fields.get(["level", "ts", "caller", "msg"]).map(|value| value.0);
         if message.is_empty() {
             return None;
         }
         let level = Level::named(level)?;
-        let time = Time::split(ts).map(|it| it.0).or_else(|| Time::from_seconds(ts.parse().ok()?));
+        let time =
+            Time::split(ts).map(|(time, _)| time).or_else(|| Time::from_seconds(ts.parse().ok()?));
         Some(Self { format: Format::Zap, time, level, caller, message, fields })
     }
 
@@ -142,7 +143,7 @@ impl<'a> Record<'a> {
         let (package, file) = self.caller.split_at(end.unwrap_or(self.caller.len()));
         let is_one_of = |names: &[&str]| {
             let name = file.rsplit('/').next().unwrap_or_default();
-            self.format == Format::Capnslog || names.iter().any(|it| name.starts_with(it))
+            self.format == Format::Capnslog || names.iter().any(|start| name.starts_with(start))
         };
         match package {
             "etcdserver" | "etcdmain" | "etcdhttp" | "embed" | "raft" | "rafthttp"
@@ -182,7 +183,7 @@ impl<'a> Record<'a> {
     pub(crate) fn has_proxy_caller(&self) -> bool {
         ["etcdmain/grpc_proxy", "etcdmain/gateway", "grpcproxy/", "tcpproxy/"]
             .iter()
-            .any(|it| self.caller.starts_with(it))
+            .any(|start| self.caller.starts_with(start))
     }
 
     /// Returns the message without the escapes of JSON.
@@ -193,13 +194,13 @@ impl<'a> Record<'a> {
     /// Returns the field that explains the message. No other field may be shown.
     pub(crate) fn cause(&self) -> Cow<'a, str> {
         let [error, panic, reason] = self.fields.get(["error", "panic", "reason"]);
-        let cause = [error, panic, reason].into_iter().find(|it| !it.is_empty());
+        let cause = [error, panic, reason].into_iter().find(|cause| !cause.is_empty());
         let cause = cause.unwrap_or_default().text();
         // A failed health check lists the passed checks too.
         if !cause.starts_with("[+]") && !cause.starts_with("[-]") {
             return cause;
         }
-        Vec::from_iter(cause.lines().filter_map(|it| it.strip_prefix("[-]"))).join("; ").into()
+        Vec::from_iter(cause.lines().filter_map(|line| line.strip_prefix("[-]"))).join("; ").into()
     }
 
     /// Returns the message and its cause, as one text.

@@ -31,7 +31,8 @@ impl History<'_> {
         process.links.clear();
         process.event = self.events.len();
         process.follows_gap = follows_gap;
-        let lost_data = self.roster.members[member].last_start.as_ref().and_then(|it| it.lost_data);
+        let lost_data =
+            self.roster.members[member].last_start.as_ref().and_then(|start| start.lost_data);
         let start = Start {
             time: span.first,
             ready: None,
@@ -45,7 +46,7 @@ impl History<'_> {
         };
         self.roster.members[member].last_start = Some(start);
         self.event(member, EventKind::Started, String::new(), span);
-        self.episodes.excuse(|it| it.member == member && !it.is_problem());
+        self.episodes.excuse(|episode| episode.member == member && !episode.is_problem());
     }
 
     /// Returns whether a start at `time` follows a process that logged no stop.
@@ -117,13 +118,14 @@ impl History<'_> {
         self.check_lineage(member, time);
         self.update_start(member, |start| _ = start.ready.get_or_insert(time));
         self.end_transfer(member);
-        self.episodes.end(time, |it| {
+        self.episodes.end(time, |episode| {
             use CauseId::{LockedData, NoLeader, NotJoined};
-            let Subject { kind, peer, .. } = it.symptom.subject;
+            let Subject { kind, peer, .. } = episode.symptom.subject;
             let is_evicted = kind == CauseId::Eviction
                 && peer.and_then(|id| self.roster.find(id)) == Some(member);
             let blocks_start = matches!(kind, LockedData | NoLeader | NotJoined);
-            it.member == member && (it.phase != Phase::Running || blocks_start) || is_evicted
+            episode.member == member && (episode.phase != Phase::Running || blocks_start)
+                || is_evicted
         });
     }
 
@@ -132,13 +134,14 @@ impl History<'_> {
         self.update_start(member, |start| start.transfers += 1);
         let process = &self.processes[member];
         let start = &self.roster.members[member].last_start;
-        let keeps_failing = start.as_ref().is_some_and(|it| it.transfers > MAX_TRANSFERS);
+        let keeps_failing = start.as_ref().is_some_and(|start| start.transfers > MAX_TRANSFERS);
         if !process.is_starting() || keeps_failing {
             return self.end_transfer(member);
         }
         self.processes[member].set_join_failure(None, &mut self.events);
-        self.episodes
-            .excuse(|it| it.member == member && it.symptom.subject.kind == CauseId::NotJoined);
+        self.episodes.excuse(|episode| {
+            episode.member == member && episode.symptom.subject.kind == CauseId::NotJoined
+        });
         self.update_start(member, |start| start.receiving_since = Some(time));
     }
 
@@ -171,10 +174,10 @@ impl History<'_> {
         process.is_down_on_purpose = true;
         process.down_at = Some(span.first);
         // With inexact clocks, the peers seem to notice the stop before it happens.
-        self.episodes.expect(|it| {
-            let Subject { kind, peer, .. } = it.symptom.subject;
+        self.episodes.expect(|episode| {
+            let Subject { kind, peer, .. } = episode.symptom.subject;
             kind == CauseId::UnreachablePeer
-                && span.first.since(it.span.first) <= MAX_SKEW
+                && span.first.since(episode.span.first) <= MAX_SKEW
                 && peer.and_then(|id| self.roster.find(id)) == Some(member)
         });
         self.update_start(member, |start| start.stopped = Some(span.first));
@@ -186,7 +189,7 @@ impl History<'_> {
             && (matches!(
                 exit.source,
                 ExitSource::Panic | ExitSource::Starter | ExitSource::Systemd
-            ) || ECHOES.iter().any(|it| exit.detail.starts_with(it)));
+            ) || ECHOES.iter().any(|echo| exit.detail.starts_with(echo)));
         let phase = match (self.processes[member].state, exit.source) {
             (State::Exited, _) if is_echo => return,
             // After a clean stop, etcd sends the signal to itself again.
@@ -214,10 +217,10 @@ impl History<'_> {
             let id = self.roster.members[member].id.map(|id| id.0);
             if !self.was_removed(id) {
                 let forced = (0..self.roster.known)
-                    .filter(|it| *it != member && self.processes[*it].is_forced);
-                let cluster = |it: usize| self.roster.members[it].cluster_id;
+                    .filter(|other| *other != member && self.processes[*other].is_forced);
+                let cluster = |index: usize| self.roster.members[index].cluster_id;
                 let is_peer =
-                    |it: &usize| cluster(member).is_none() || cluster(*it) == cluster(member);
+                    |other: &usize| cluster(member).is_none() || cluster(*other) == cluster(member);
                 if let Some(forced) = only(forced.filter(is_peer)) {
                     let symptom = Symptom::new(Subject::new(CauseId::Eviction, id), Proof::Direct);
                     self.problem(forced, Phase::Running, symptom, span, false);
@@ -228,16 +231,18 @@ impl History<'_> {
             }
         }
         // etcd can log an error, and then exit with the same one.
-        self.episodes.excuse(|it| {
-            let cause = it.symptom.detail.as_deref().and_then(|it| it.rsplit_once(": "));
-            (it.member, it.symptom.subject.kind) == (member, CauseId::UnknownError)
-                && cause
-                    .is_some_and(|it| Excerpt::new(&exit.detail, Origin::Unknown).ends_with(it.1))
+        self.episodes.excuse(|episode| {
+            let cause =
+                episode.symptom.detail.as_deref().and_then(|detail| detail.rsplit_once(": "));
+            (episode.member, episode.symptom.subject.kind) == (member, CauseId::UnknownError)
+                && cause.is_some_and(|(_, cause)| {
+                    Excerpt::new(&exit.detail, Origin::Unknown).ends_with(cause)
+                })
         });
         // The previous process logged no stop, because it still holds the port.
         if exit.detail.contains("address already in use") {
-            self.episodes.excuse(|it| {
-                it.member == member && it.symptom.subject.kind == CauseId::UnloggedStop
+            self.episodes.excuse(|episode| {
+                episode.member == member && episode.symptom.subject.kind == CauseId::UnloggedStop
             });
         }
         let subject = Subject::new(exit.kind, None).with_error(&exit.detail);
@@ -248,8 +253,10 @@ impl History<'_> {
 
     /// Returns whether a running member logged the removal of `id`, or of any member if it is unknown.
     pub(super) fn was_removed(&self, id: Option<u64>) -> bool {
-        let mut later = self.changes.range((EventKind::Removed, id)..).map(|it| it.0);
-        later.next().is_some_and(|it| it.0 == EventKind::Removed && (id.is_none() || it.1 == id))
+        let mut later = self.changes.range((EventKind::Removed, id)..).map(|(key, _)| *key);
+        later.next().is_some_and(|(kind, removed)| {
+            kind == EventKind::Removed && (id.is_none() || removed == id)
+        })
     }
 
     pub(super) fn settings(&mut self, member: usize, logged: &Logged, span: &Span) {
@@ -268,14 +275,15 @@ impl History<'_> {
 
     pub(super) fn count_stop(&mut self, member: usize, signal: &'static str, span: &Span) {
         let members = &self.roster.members;
-        let Some(start) = members[member].last_start.as_ref().filter(|it| it.stopped.is_none())
+        let Some(start) =
+            members[member].last_start.as_ref().filter(|start| start.stopped.is_none())
         else {
             return;
         };
         // In a rolling restart, the members take turns, and each waits until the others are back.
-        let others = || members.iter().filter_map(|it| it.last_start.as_ref());
-        let is_rolling = start.ready.is_some_and(|ready| others().any(|it| it.time > ready))
-            && others().all(|it| it.ready.is_some() && it.stopped < Some(start.time));
+        let others = || members.iter().filter_map(|member| member.last_start.as_ref());
+        let is_rolling = start.ready.is_some_and(|ready| others().any(|other| other.time > ready))
+            && others().all(|other| other.ready.is_some() && other.stopped < Some(start.time));
         let restarts = &mut self.processes[member].restarts;
         restarts.ran_until(start.time, span.first);
         if !is_rolling && !self.options.is_late(span.first) {
@@ -286,7 +294,7 @@ impl History<'_> {
     pub(super) fn report_loops(&mut self, member: usize) {
         let mut restarts = std::mem::take(&mut self.processes[member].restarts);
         let own = &self.roster.members[member];
-        if let Some(start) = own.last_start.as_ref().filter(|it| it.stopped.is_none()) {
+        if let Some(start) = own.last_start.as_ref().filter(|start| start.stopped.is_none()) {
             restarts.ran_until(start.time, own.last);
         }
         let subject = Subject::new(CauseId::RestartLoop, None);
@@ -296,7 +304,9 @@ impl History<'_> {
             let symptom = Symptom { detail, ..Symptom::new(subject, Proof::Direct) };
             self.problem(member, Phase::Running, symptom, &each.stops, false);
             if let Some(time) = each.ended {
-                self.episodes.end(time, |it| (it.member, it.symptom.subject) == (member, subject));
+                self.episodes.end(time, |episode| {
+                    (episode.member, episode.symptom.subject) == (member, subject)
+                });
             }
         }
     }
