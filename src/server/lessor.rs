@@ -169,7 +169,8 @@ impl Lessor {
         state.deadlines = order.iter().copied().map(Reverse).collect();
         for (deadline, id) in order {
             if let Some(lease) = state.leases.get_mut(&id) {
-                (lease.deadline, lease.retry_at) = (deadline, None);
+                lease.deadline = deadline;
+                lease.retry_at = None;
             }
             self.schedule_checkpoint(&mut state, id, now);
         }
@@ -195,7 +196,10 @@ impl Lessor {
     }
 
     fn schedule_checkpoint(&self, state: &mut State, id: i64, now: Instant) {
-        let Some(lease) = state.leases.get_mut(&id).filter(|_| self.checkpoints) else { return };
+        if !self.checkpoints {
+            return;
+        }
+        let Some(lease) = state.leases.get_mut(&id) else { return };
         lease.checkpoint = (seconds(lease.initial_ttl()) > CHECKPOINT_INTERVAL)
             .then_some(now + CHECKPOINT_INTERVAL);
         if let Some(at) = lease.checkpoint {
@@ -322,7 +326,8 @@ impl Lessor {
             lease.checkpoint = Some(now + CHECKPOINT_INTERVAL);
             checkpoints.push(Reverse((now + CHECKPOINT_INTERVAL, id)));
             let left = lease.deadline.saturating_duration_since(now);
-            let left = left.as_secs().cast_signed() + i64::from(left.subsec_nanos() > 0);
+            let whole_seconds = left.as_secs().cast_signed();
+            let left = if left.subsec_nanos() > 0 { whole_seconds + 1 } else { whole_seconds };
             if left > 0 && left < lease.ttl {
                 due.push(LeaseCheckpoint { id, remaining_ttl: left });
             }

@@ -199,8 +199,11 @@ impl Node {
         identity: Option<Identity>,
         command: Command,
     ) -> Result<Enqueued, Unanswered> {
-        let answer = self.has_leader().then(|| self.submit(identity, command));
-        answer.transpose().map(Enqueued)
+        if !self.has_leader() {
+            return Ok(Enqueued(None));
+        }
+        let answer = self.submit(identity, command)?;
+        Ok(Enqueued(Some(answer)))
     }
 
     /// Waits until a queued command is durable and applied, for at most `REQUEST_TIMEOUT`.

@@ -194,16 +194,16 @@ pub(crate) fn replay_onto(
         } else if wal_bridges(&wal, &snapshots, index, &newest) {
             // Do not warn for a running member, because it often takes a snapshot between the copy
             // of its database and the read of its WAL.
-            loaded.warnings.extend((!live).then(|| {
-                format!(
+            if !live {
+                loaded.warnings.push(format!(
                     "the database (entry {index}) is older than the newest snapshot (entry {}); \
-                 the entries in between were replayed from the WAL",
+                     the entries in between were replayed from the WAL",
                     newest.index
-                )
-            }));
+                ));
+            }
         } else {
-            let (file, found, snapshot) = (path, index, newest.index);
-            return Err(ReplayError::BehindSnapshot { file, found, snapshot, wanted });
+            let snapshot = newest.index;
+            return Err(ReplayError::BehindSnapshot { file: path, found: index, snapshot, wanted });
         }
     }
     let from = loaded.writer.applied().0;
@@ -285,7 +285,8 @@ fn wal_bridges(
     let Ok(summary) = wal::read_all(wal, start) else { return false };
     // The entry at the snapshot's index must have the snapshot's term. A different term means that
     // the snapshot came from a leader and superseded the entries in this WAL.
-    let (mut next, mut bridged) = (index + 1, false);
+    let mut next = index + 1;
+    let mut bridged = false;
     let read = summary.each_entry_above(wal, index, |entry| -> Result<(), ReplayError> {
         if entry.index == next {
             bridged |= (entry.index, entry.term) == (newest.index, newest.term);
@@ -353,7 +354,8 @@ fn roster(
     loaded: &Loaded,
 ) -> Result<Roster, ReplayError> {
     let view = loaded.writer.shared().view();
-    let (mut members, mut removed) = (Vec::new(), Vec::new());
+    let mut members = Vec::new();
+    let mut removed = Vec::new();
     for bucket in [Bucket::Members, Bucket::MembersRemoved] {
         load::each(view.base().tx(), bucket, |key, value| {
             match schema::decode(bucket.name().as_bytes(), key, value) {

@@ -70,7 +70,11 @@ impl Node {
     }
 
     fn enabled_auth_state(&self) -> Option<Arc<AuthState>> {
-        self.auth_enabled().then(|| self.auth().state()).filter(|state| state.enabled())
+        if !self.auth_enabled() {
+            return None;
+        }
+        let state = self.auth().state();
+        state.enabled().then_some(state)
     }
 
     /// Returns the identity under which the server makes its own requests, such as lease expiry.
@@ -88,13 +92,15 @@ impl Node {
             return Ok(Caller { state: None, identity: None });
         };
         let auth = self.auth();
-        let identity = match call.token() {
-            Some(token) => {
-                Some(auth.tokens.resolve(token, &state).ok_or(texts::INVALID_AUTH_TOKEN)?)
-            }
-            None => (call.common_name())
-                .filter(|_| auth.client_cert_auth && !is_proxied_gateway_call(call))
-                .map(|name| Identity { user: name.into(), revision: state.revision() }),
+        let identity = if let Some(token) = call.token() {
+            Some(auth.tokens.resolve(token, &state).ok_or(texts::INVALID_AUTH_TOKEN)?)
+        } else if let Some(name) = call.common_name()
+            && auth.client_cert_auth
+            && !is_proxied_gateway_call(call)
+        {
+            Some(Identity { user: name.into(), revision: state.revision() })
+        } else {
+            None
         };
         Ok(Caller { state: Some(state), identity })
     }
@@ -135,7 +141,8 @@ impl Node {
     /// out of the WAL. There they would cost an fsync, and an old etcd with fewer checks could
     /// apply them.
     pub(crate) fn enqueue_for(&self, call: &Call, request: Validated) -> Result<Enqueued, Refused> {
-        let (caller, command) = (self.caller(call)?, request.into_command());
+        let caller = self.caller(call)?;
+        let command = request.into_command();
         if let Command::Request(request) = &command {
             caller.check_op(request.op())?;
         }

@@ -79,8 +79,10 @@ impl Jwt {
         let Claims { username, revision, exp, nbf } = self.signed_claims(token)?;
         let time = |at: f64| Duration::try_from_secs_f64(at.max(0.0)).unwrap_or(Duration::MAX);
         let valid = time(nbf)..time(exp);
-        (valid.contains(&now) && !username.is_empty())
-            .then(|| (Identity { user: username.into(), revision: revision as u64 }, valid.end))
+        if !valid.contains(&now) || username.is_empty() {
+            return None;
+        }
+        Some((Identity { user: username.into(), revision: revision as u64 }, valid.end))
     }
 
     /// Returns the claims if the token is signed with the configured method and key.
@@ -91,7 +93,8 @@ impl Jwt {
                 // etcd neither requires an expiry nor checks the audience.
                 let mut validation = Validation::new(*algorithm);
                 validation.required_spec_claims.clear();
-                (validation.validate_exp, validation.validate_aud) = (false, false);
+                validation.validate_exp = false;
+                validation.validate_aud = false;
                 Some(jsonwebtoken::decode(token, verifying, &validation).ok()?.claims)
             }
             Keys::Es512 { verifying, .. } => {
@@ -100,7 +103,10 @@ impl Jwt {
                 verifying.verify(message.as_bytes(), &decode(signature)?).ok()?;
                 let (header, claims) = message.split_once('.')?;
                 let header: Value = serde_json::from_slice(&decode(header)?).ok()?;
-                serde_json::from_slice(&decode(claims)?).ok().filter(|_| header["alg"] == "ES512")
+                if header["alg"] != "ES512" {
+                    return None;
+                }
+                serde_json::from_slice(&decode(claims)?).ok()
             }
         }
     }

@@ -58,7 +58,8 @@ impl Passwords {
     /// Hashes a new password and encodes the hash for a WAL entry.
     pub(crate) async fn hash(&self, password: &str) -> Result<String, Refused> {
         check_length(password)?;
-        let (password, cost) = (password.to_owned(), self.cost);
+        let password = password.to_owned();
+        let cost = self.cost;
         self.changes.run(cost, None, move || encoded_hash(&password, cost)).await?
     }
 
@@ -125,7 +126,8 @@ mod tests {
 
     #[tokio::test(start_paused = true)]
     async fn only_the_clients_deadline_ends_the_wait() {
-        let (queue, start) = (Queue::new(0), Instant::now());
+        let queue = Queue::new(0);
+        let start = Instant::now();
         let deadline = start + Duration::from_secs(600);
         let impatient = async {
             assert_eq!(queue.run(10, Some(deadline), || 1).await, Err(texts::TIMEOUT));

@@ -29,7 +29,8 @@ impl Data {
         mut options: Options,
     ) -> Result<Self, from_backup::Error> {
         // A backup may come from a cluster with several members.
-        (options.force_new_cluster, options.keeps_uncommitted) = (true, true);
+        options.force_new_cluster = true;
+        options.keeps_uncommitted = true;
         options.is_copy = true;
         copy_backup(backup, &storage, &options)?;
         Ok(Self { storage, options })

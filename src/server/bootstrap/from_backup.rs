@@ -79,7 +79,8 @@ pub(super) fn copy_backup(
     storage: &Arc<dyn Storage>,
     options: &Options,
 ) -> Result<(), Error> {
-    let (path, temporary) = (input.path(), disk::parent_of(&options.data_dir));
+    let path = input.path();
+    let temporary = disk::parent_of(&options.data_dir);
     // The lock stops a server, but not `cp`.
     let version = || path.metadata().ok().map(|it| (it.len(), it.mtime(), it.mtime_nsec()));
     let before = version();
@@ -122,7 +123,8 @@ pub(super) fn copy_directory(from: &Path, to: &Path) -> Result<(), Error> {
     fs::create_dir(to).map_err(at(to))?;
     for entry in fs::read_dir(from).map_err(at(from))? {
         let entry = entry.map_err(at(from))?;
-        let (path, target) = (entry.path(), to.join(entry.file_name()));
+        let path = entry.path();
+        let target = to.join(entry.file_name());
         let metadata = fs::metadata(&path).map_err(at(&path))?;
         if metadata.is_dir() {
             copy_directory(&path, &target)?;
@@ -130,9 +132,10 @@ pub(super) fn copy_directory(from: &Path, to: &Path) -> Result<(), Error> {
             // The kernel copies faster, but would fill the holes and the unused space of a WAL.
             let is_dense =
                 path.ends_with(layout::DATABASE_NAME) && metadata.blocks() * 512 >= metadata.len();
-            let copied = match is_dense {
-                true => fs::copy(&path, &target).map(drop),
-                false => disk::copy_sparse(&path, &target),
+            let copied = if is_dense {
+                fs::copy(&path, &target).map(drop)
+            } else {
+                disk::copy_sparse(&path, &target)
             };
             let private = Permissions::from_mode(AtomicFile::PRIVATE);
             copied.and_then(|()| fs::set_permissions(&target, private)).map_err(|source| {

@@ -36,14 +36,16 @@ impl OwnedDirectory {
     pub(crate) fn new(lock: &File, lock_path: PathBuf) -> io::Result<Arc<Self>> {
         let metadata = lock.metadata()?;
         let identity = (metadata.dev(), metadata.ino());
-        let (store, is_lost) = (OnceLock::new(), AtomicBool::new(false));
+        let store = OnceLock::new();
+        let is_lost = AtomicBool::new(false);
         Ok(Arc::new(Self { lock_path, identity, store, is_lost }))
     }
 
     /// From now on, the directory is also lost if the store in `data_dir` is moved or removed.
     pub(crate) fn watch_store(&self, data_dir: &Path) -> io::Result<()> {
         let directory = File::open(database_directory(data_dir))?;
-        let (data_dir, inode) = (data_dir.to_owned(), directory.metadata()?.ino());
+        let data_dir = data_dir.to_owned();
+        let inode = directory.metadata()?.ino();
         self.store.get_or_init(|| OpenStore { data_dir, inode, _directory: directory });
         Ok(())
     }

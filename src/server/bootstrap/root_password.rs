@@ -30,7 +30,8 @@ async fn verify(node: &Node, password: &str) -> Result<bool, Refused> {
 }
 
 async fn require(node: &Node, password: &str) -> Result<bool, Refused> {
-    let (auth, name) = (node.auth(), ROOT.to_owned());
+    let auth = node.auth();
+    let name = ROOT.to_owned();
     let state = auth.state();
     let root = state.user(ROOT).ok();
     if state.enabled() {

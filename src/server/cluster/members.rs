@@ -166,7 +166,8 @@ impl Cluster {
                 }
                 if !learner {
                     let (count, running) = self.count();
-                    let (alone, quorum) = (running == 1 && count == 1, count.div_ceil(2) + 1);
+                    let alone = running == 1 && count == 1;
+                    let quorum = count.div_ceil(2) + 1;
                     if rules.strict && !alone && running < quorum {
                         return Err(Refused::NotEnoughStarted);
                     }
@@ -183,17 +184,15 @@ impl Cluster {
                 let node = crate::maintain::member_id(&peer_urls, "", Some(*now));
                 let member =
                     Member { id: node, peer_urls, is_learner: *learner, ..Member::default() };
-                let kind = match learner {
-                    true => ConfChangeType::AddLearnerNode,
-                    false => ConfChangeType::AddNode,
-                };
+                let kind =
+                    if *learner { ConfChangeType::AddLearnerNode } else { ConfChangeType::AddNode };
                 Ok(Conf { id, kind, node, member: Some(member), promote: false })
             }
             MemberChange::Remove(node) => {
                 let voter = self.member(*node).is_none_or(|member| !member.is_learner);
-                let left = self.voters().filter(|member| member.id != *node);
-                let (count, running) =
-                    left.fold((0, 0), |(n, s), m| (n + 1, s + usize::from(started(m))));
+                let left = || self.voters().filter(|member| member.id != *node);
+                let count = left().count();
+                let running = left().filter(|member| started(member)).count();
                 // Removing the last voter is rejected even without the strict check. etcd allows
                 // it, and then crashes at every start.
                 if voter && (count == 0 || rules.strict && running < quorum(count)) {
@@ -398,8 +397,11 @@ impl ClusterRows<'_> {
         self.set(Bucket::Cluster, keys::CLUSTER_VERSION, Some(text));
         // As in etcd, the storage version follows the cluster version, and is absent below 3.6.
         if self.release >= Release::V3_6 {
-            let stored = ((version.major, version.minor) >= (3, 6))
-                .then(|| Version::new(version.major, version.minor, 0).to_string().into_bytes());
+            let stored = if (version.major, version.minor) >= (3, 6) {
+                Some(Version::new(version.major, version.minor, 0).to_string().into_bytes())
+            } else {
+                None
+            };
             self.set(Bucket::Meta, keys::STORAGE_VERSION, stored);
         }
     }

@@ -40,7 +40,8 @@ impl<'a> Watcher<'a> {
     pub(super) async fn next_put(&mut self) -> Option<KeyValue> {
         loop {
             if let Some(event) = self.events.next() {
-                return event.kv.filter(|_| event.r#type == EventType::Put as i32);
+                let is_put = event.r#type == EventType::Put as i32;
+                return if is_put { event.kv } else { None };
             }
             let response = poll_fn(|cx| {
                 let next = self.local.watching.hub().next(self.stream, cx.waker());

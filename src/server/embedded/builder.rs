@@ -170,8 +170,11 @@ impl Builder {
         options.auth.bcrypt_cost = self.bcrypt_cost.unwrap_or(options.auth.bcrypt_cost);
         let mut data = self.data(options)?;
         data.options.quota = self.quota_bytes.or(data.options.quota);
-        let tls = self.auto_mtls.then(|| mutual_tls(&root)).transpose();
-        let tls = tls.map_err(|error| Error::Tls(error.into()))?;
+        let tls = if self.auto_mtls {
+            Some(mutual_tls(&root).map_err(|error| Error::Tls(error.into()))?)
+        } else {
+            None
+        };
         let password = seed
             .map_or(Ok(None), |seed| {
                 server::create_seeded(&data.storage, &data.options, seed, None)
@@ -187,7 +190,9 @@ impl Builder {
         }
 
         let mut config = Config { endpoints: vec![endpoint.clone()], ..Config::default() };
-        if let Some(password) = password.filter(|_| node.auth_enabled()) {
+        if let Some(password) = password
+            && node.auth_enabled()
+        {
             config.identity = Identity::Password { user: ROOT.to_owned(), password };
         }
         let security = match tls {
@@ -207,7 +212,8 @@ impl Builder {
         let sockets = vec![(ListenerKind::Client, socket, security)];
         let mut server = ServerBuilder { sockets, runtimes: self.threads, ..Default::default() };
         server.limits.receive = options.max_request_bytes.saturating_add(GRPC_OVERHEAD_BYTES);
-        (server.rules.cors, server.rules.rejects_other_origins) = (Vec::new(), true);
+        server.rules.cors = Vec::new();
+        server.rules.rejects_other_origins = true;
         server.rules.max_request_bytes = options.max_request_bytes;
         server.rules.notify_interval = self.progress_interval.unwrap_or(server::NOTIFY_INTERVAL);
         server

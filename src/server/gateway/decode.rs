@@ -106,7 +106,8 @@ impl<'de> Visitor<'de> for MessageVisitor<'_> {
 
     fn visit_map<A: MapAccess<'de>>(self, mut map: A) -> Result<(), A::Error> {
         let Self { input, descriptor, out } = self;
-        let (mut seen_fields, mut seen_oneofs) = (Vec::new(), Vec::new());
+        let mut seen_fields = Vec::new();
+        let mut seen_oneofs = Vec::new();
         while let Some(key) = map.next_key::<&RawValue>()? {
             let name = scalar::string(key.get()).unwrap_or_default();
             let field = descriptor.get_field_by_name(&name);
@@ -120,9 +121,12 @@ impl<'de> Visitor<'de> for MessageVisitor<'_> {
             seen_fields.push(field.number());
             let start = out.len();
             map.next_value_seed(FieldVisitor(ValueSeed { input, field: &field, out }))?;
-            if let Some(oneof) = field.containing_oneof().filter(|_| out.len() > start) {
+            if out.len() > start
+                && let Some(oneof) = field.containing_oneof()
+            {
                 if seen_oneofs.contains(&oneof) {
-                    let (at, oneof) = (input.position(key), oneof.full_name());
+                    let at = input.position(key);
+                    let oneof = oneof.full_name();
                     let message =
                         format!("{at}: error parsing {key}, oneof {oneof} is already set");
                     return Err(input.fail(message));
@@ -191,7 +195,9 @@ impl<'de> DeserializeSeed<'de> for ValueSeed<'_> {
         }
         let value: &RawValue = de::Deserialize::deserialize(parser)?;
         scalar::append(out, field, value.get()).map_err(|kind| {
-            let (at, name, token) = (input.position(value), field.json_name(), value.get());
+            let at = input.position(value);
+            let name = field.json_name();
+            let token = value.get();
             input.fail(format!(
                 "{at}: invalid value for {kind} field {name}: {token:.MAX_QUOTED_CHARS$}"
             ))

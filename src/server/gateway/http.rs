@@ -41,7 +41,8 @@ pub(crate) async fn respond(
         return Err(reject(Refused::new(Code::Unimplemented, "Method Not Allowed")));
     }
     let rpc = Rpc::new(route, request.headers(), peer).map_err(&reject)?;
-    let (body, limit) = (request.into_body(), max_json_bytes(&grpc.limits));
+    let body = request.into_body();
+    let limit = max_json_bytes(&grpc.limits);
     if !route.method.is_client_streaming() && body.size_hint().lower() > limit as u64 {
         return Err(reject(too_large(limit)));
     }

@@ -139,8 +139,8 @@ mod tests {
 
     #[tokio::test]
     async fn readers_share_one_memory_budget() {
-        let (limits, total) =
-            (Limits { unfinished: 12, ..Limits::default() }, Unfinished::default());
+        let limits = Limits { unfinished: 12, ..Limits::default() };
+        let total = Unfinished::default();
         let reader = |size| JsonReader::new(body("0123456789", size), &limits, total.clone());
         let mut first = reader(5);
         first.read_to_end().await.unwrap();

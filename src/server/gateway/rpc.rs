@@ -63,7 +63,8 @@ impl Rpc {
         grpc: &Served<Local>,
         body: Chunks,
     ) -> Result<Replies, Refused> {
-        let (route, streams) = (self.route, grpc.stop.streams());
+        let route = self.route;
+        let streams = grpc.stop.streams();
         let reader = JsonReader::new(body, &grpc.limits, streams.unfinished.clone());
         let requests = if route.method.is_client_streaming() {
             request_stream(route, reader)
@@ -126,7 +127,10 @@ fn deadline(headers: &HeaderMap) -> Result<Option<Instant>, Refused> {
         let value = String::from_utf8_lossy(value.as_bytes());
         Refused::with(Code::InvalidArgument, format!("invalid grpc-timeout: {value}"))
     })?;
-    Ok(Instant::now().checked_add(timeout).filter(|_| !timeout.is_zero()))
+    if timeout.is_zero() {
+        return Ok(None);
+    }
+    Ok(Instant::now().checked_add(timeout))
 }
 
 async fn single_request(route: &'static Route, mut reader: JsonReader) -> Result<Bytes, Refused> {

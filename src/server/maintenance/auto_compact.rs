@@ -126,12 +126,13 @@ pub(crate) async fn compact(node: Node, retention: Retention) {
     loop {
         tokio::time::sleep_until(compactor.next().into()).await;
         let revision = node.view().revision();
+        let Some(at) = compactor.tick(Instant::now(), revision) else { continue };
         // Only a leader compacts.
-        let Some(at) = compactor.tick(Instant::now(), revision).filter(|_| node.has_leader())
-        else {
+        if !node.has_leader() {
             continue;
-        };
-        let (mode, begun) = (compactor.mode(), Instant::now());
+        }
+        let mode = compactor.mode();
+        let begun = Instant::now();
         tracing::info!(revision = at, mode, "starting auto {mode} compaction");
         let request = CompactionRequest { revision: at, physical: false };
         let outcome = match node.propose(WriteRequest::Compact(request)).await {

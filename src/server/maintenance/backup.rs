@@ -56,7 +56,8 @@ impl SnapshotReader {
         if let Some(meta_pages) = self.meta_pages.get(at..) {
             block.extend_from_slice(&meta_pages[..meta_pages.len().min(size)]);
         }
-        let (from, rest) = (self.read + block.len() as u64, size - block.len());
+        let from = self.read + block.len() as u64;
+        let rest = size - block.len();
         if rest > 0 {
             let image = self.view.base().image();
             block.extend_from_slice(&image.bytes(from, rest)?);

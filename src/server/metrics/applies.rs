@@ -113,7 +113,8 @@ mod tests {
 
     #[test]
     fn each_entry_is_charged_its_batch_duration() {
-        let (applies, mut tally) = (Applies::default(), Tally::default());
+        let applies = Applies::default();
+        let mut tally = Tally::default();
         let put = WriteRequest::Put(PutRequest::default());
         tally.count(&put, true);
         tally.count(&put, true);

@@ -124,13 +124,18 @@ impl Operations {
             // Count a read, because etcd reads a key to get the revision for its response.
             (WriteRequest::Compact(_), _) => self.ranges.add(1),
             (WriteRequest::Txn(request), Applied::Txn(answer)) => {
-                self.txns.add(u64::from(self.branch(request, answer) > 1));
+                let operations = self.branch(request, answer);
+                if operations > 1 {
+                    self.txns.add(1);
+                }
             }
             (WriteRequest::LeaseGrant(_), _) => self.granted.add(1),
             (WriteRequest::LeaseRevoke(_), _) => {
                 self.revoked.add(1);
                 self.deletes.add(lease_keys as u64);
-                self.txns.add(u64::from(lease_keys > 1));
+                if lease_keys > 1 {
+                    self.txns.add(1);
+                }
             }
             _ => {}
         }

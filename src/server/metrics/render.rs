@@ -60,7 +60,7 @@ fn cluster(text: &mut Text, node: &Node, sums: &Totals) {
     let status = node.status();
     let ids = node.ids();
     let counters = node.counters();
-    let leads = u64::from(status.leader == ids.member);
+    let is_leader = status.leader == ids.member;
     if let Some(version) = &status.cluster_version {
         let version = format!("{}.{}", version.major, version.minor);
         let help = "Cluster version, given in the label. The value is always 1.";
@@ -89,14 +89,18 @@ fn cluster(text: &mut Text, node: &Node, sums: &Totals) {
         "1 if the cluster has a leader, otherwise 0.",
         u64::from(status.leader != 0),
     );
-    text.gauge("etcd_server_is_leader", "1 if this member is the leader, otherwise 0.", leads);
+    text.gauge(
+        "etcd_server_is_leader",
+        "1 if this member is the leader, otherwise 0.",
+        u64::from(is_leader),
+    );
     text.gauge(
         "etcd_server_is_learner",
         "1 if this member is a learner, otherwise 0.",
         u64::from(status.is_learner),
     );
     // The member is elected once at startup, and can only lose leadership after that.
-    let changes = 2 - leads;
+    let changes = if is_leader { 1 } else { 2 };
     text.counter("etcd_server_leader_changes_seen_total", "Leader changes since startup.", changes);
     text.gauge(
         "etcd_server_proposals_committed_total",
@@ -350,55 +354,36 @@ fn methods(text: &mut Text, sums: &Totals) {
     text.counter(received, "Bytes of gRPC request messages.", sums.received);
     let sent = "etcd_network_client_grpc_sent_bytes_total";
     text.counter(sent, "Bytes of gRPC reply messages.", sums.sent);
-    let each = |text: &mut Text, name: &str, kind: &str, help: &str, write: &WriteSamples<'_>| {
-        text.head(name, kind, help);
-        for (index, (path, kind)) in METHODS.iter().enumerate() {
-            let (service, method) =
-                path[1..].rsplit_once('/').expect("a method path has two parts");
-            let labels =
-                [("grpc_method", method), ("grpc_service", service), ("grpc_type", kind.label())];
-            write(text, index, labels);
-        }
-    };
     let name = "grpc_server_started_total";
-    each(text, name, "counter", "RPCs started, by method.", &|text, index, labels| {
+    for_each_method(text, name, "counter", "RPCs started, by method.", &|text, index, labels| {
         text.sample(name, &labels, sums.methods[index].0);
     });
     let name = "grpc_server_handled_total";
-    each(text, name, "counter", "RPCs finished, by method and status code.", &|text,
-                                                                               index,
-                                                                               [
-        method,
-        service,
-        kind,
-    ]| {
+    let help = "RPCs finished, by method and status code.";
+    for_each_method(text, name, "counter", help, &|text, index, [method, service, kind]| {
         for (code, count) in sums.methods[index].1.iter().enumerate() {
             let labels = [("grpc_code", code_label(code)), method, service, kind];
             text.sample(name, &labels, count);
         }
     });
     let name = "grpc_server_msg_received_total";
-    each(text, name, "counter", "Request messages received, by method.", &|text, index, labels| {
+    let help = "Request messages received, by method.";
+    for_each_method(text, name, "counter", help, &|text, index, labels| {
         // The requests of bidirectional streams are not counted.
         if METHODS[index].1 != Kind::Bidi {
             text.sample(name, &labels, sums.methods[index].2);
         }
     });
     let name = "grpc_server_msg_sent_total";
-    each(
-        text,
-        name,
-        "counter",
-        "Reply messages sent, by method. A stream is counted when it ends.",
-        &|text, index, labels| {
-            text.sample(name, &labels, sums.methods[index].3);
-        },
-    );
+    let help = "Reply messages sent, by method. A stream is counted when it ends.";
+    for_each_method(text, name, "counter", help, &|text, index, labels| {
+        text.sample(name, &labels, sums.methods[index].3);
+    });
     let Some(took) = &sums.took else { return };
     let name = "grpc_server_handling_seconds";
     let [bucket, sum, count] = ["bucket", "sum", "count"].map(|part| format!("{name}_{part}"));
     let help = "Time from the start of an RPC to its end, by method.";
-    each(text, name, "histogram", help, &|text, index, labels| {
+    for_each_method(text, name, "histogram", help, &|text, index, labels| {
         let (buckets, nanoseconds) = &took[index];
         let bounds = BOUNDS.map(|bound| Duration::from_millis(bound).as_secs_f64().to_string());
         let bounds = bounds.into_iter().chain(["+Inf".to_owned()]);
@@ -411,6 +396,17 @@ fn methods(text: &mut Text, sums: &Totals) {
         text.sample(&sum, &labels, Duration::from_nanos(*nanoseconds).as_secs_f64());
         text.sample(&count, &labels, all);
     });
+}
+
+/// Writes the head of a metric, and calls `write` with the index and the labels of each method.
+fn for_each_method(text: &mut Text, name: &str, kind: &str, help: &str, write: &WriteSamples<'_>) {
+    text.head(name, kind, help);
+    for (index, (path, kind)) in METHODS.iter().enumerate() {
+        let (service, method) = path[1..].rsplit_once('/').expect("a method path has two parts");
+        let labels =
+            [("grpc_method", method), ("grpc_service", service), ("grpc_type", kind.label())];
+        write(text, index, labels);
+    }
 }
 
 fn process(text: &mut Text) {

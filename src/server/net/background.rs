@@ -48,7 +48,8 @@ pub(super) async fn expire_leases(
     shutdown: watch::Receiver<Option<Instant>>,
     sink: Option<RequestSink>,
 ) {
-    let (node, lessor) = (&local.node, local.node.lessor());
+    let node = &local.node;
+    let lessor = local.node.lessor();
     let mut revoking = JoinSet::new();
     loop {
         tokio::time::sleep(lessor::EXPIRY_INTERVAL).await;
@@ -57,7 +58,8 @@ pub(super) async fn expire_leases(
             continue;
         }
         for id in lessor.expired(Instant::now(), lessor::MAX_EXPIRED_PER_SCAN) {
-            let (node, sink) = (node.clone(), sink.clone());
+            let node = node.clone();
+            let sink = sink.clone();
             // If this fails, the lessor reports the lease again in a later round.
             revoking.spawn_local(async move {
                 if let Err(error) = node.revoke_expired(id, sink.as_ref()).await {

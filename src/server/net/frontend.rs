@@ -123,7 +123,8 @@ impl Connection {
         if rules.rejects_other_origins
             && let Err(error) = access::check_origin(rules, &self.peer, &request)
         {
-            let (path, peer) = (request.uri().path(), self.peer.address);
+            let path = request.uri().path();
+            let peer = self.peer.address;
             let rejected = Rejected { path, peer, via_gateway: true, error: &error };
             self.frontend.served.table.log_rejected(&rejected);
             Box::pin(http::discard_body(request)).await;
@@ -153,7 +154,8 @@ impl Connection {
                 response.unwrap_or_else(|error| gateway::http::error_response(&error))
             }
             (None, _) => {
-                let (path, peer) = (request.uri().path(), self.peer.address);
+                let path = request.uri().path();
+                let peer = self.peer.address;
                 // These calls come from a client of an API that is not served, such as `/v3alpha`.
                 if path.starts_with("/v2") || path.starts_with("/v3") {
                     let error = &Refused::new(Code::NotFound, "this API is not served");

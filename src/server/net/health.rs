@@ -198,7 +198,8 @@ mod tests {
             let probe = Probe::for_path(path)?;
             Some(probe.selected(&Query::parse(query)).map(Check::name).collect::<Vec<_>>())
         };
-        let (serializable, linearizable) = ("serializable_read", "linearizable_read");
+        let serializable = "serializable_read";
+        let linearizable = "linearizable_read";
         let all = vec!["data_corruption", serializable, linearizable, "non_learner"];
         for (path, query, expected) in [
             ("/livez", "", Some(vec![serializable])),

@@ -106,7 +106,9 @@ impl Runtime {
         for (kind, socket, security) in self.sockets {
             listeners.spawn_local(Arc::clone(&balancer).accept(kind, socket, security));
         }
-        if let Some(retention) = self.retention.filter(|_| index == 0) {
+        if index == 0
+            && let Some(retention) = self.retention
+        {
             listeners.spawn_local(auto_compact::compact(node.clone(), retention));
         }
         let (lost, leaderless) = watch::channel(false);

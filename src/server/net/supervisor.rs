@@ -69,13 +69,16 @@ impl Supervisor {
         let Launch { mut builder, data, node, running, test_controls } = launch;
         let failed = |source| Error::Thread { name: "the supervisor", source };
         let (commands, queue) = mpsc::unbounded_channel();
-        let controls = test_controls.then(|| {
+        let controls = if test_controls {
             let commands = commands.clone();
-            Arc::new(Controls::new(builder.request_sink.clone(), move |restart| {
+            let send_restart = move |restart| {
                 // Sending fails only if the server is stopping anyway.
                 let _ = commands.send(Command::Restart { restart, grace: GRACE, done: None });
-            }))
-        });
+            };
+            Some(Arc::new(Controls::new(builder.request_sink.clone(), send_restart)))
+        } else {
+            None
+        };
         let ports = (builder.sockets.drain(..))
             .map(|(kind, socket, security)| Ok((kind, Port::new(socket)?, security)))
             .collect::<Result<_, _>>()

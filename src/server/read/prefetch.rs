@@ -86,7 +86,7 @@ impl Prefetcher {
     fn predict(self: &Rc<Self>, node: &Node, request: &RangeRequest, size: usize, prefetch: bool) {
         let id = self.next_id.get();
         self.next_id.set(id + 1);
-        let page = prefetch.then(|| {
+        let page = if prefetch {
             let (sender, page) = oneshot::channel();
             let prefetcher = Rc::downgrade(self);
             let node = node.clone();
@@ -97,8 +97,10 @@ impl Prefetcher {
                     prefetcher.expected.borrow_mut().retain(|expected| expected.id != id);
                 }
             });
-            page
-        });
+            Some(page)
+        } else {
+            None
+        };
         let mut expected = self.expected.borrow_mut();
         if expected.len() == MAX_LISTINGS {
             expected.pop_front();

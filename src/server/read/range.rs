@@ -86,11 +86,14 @@ impl Page {
         let mut reply = RangeReply::new(out, scan.at);
         scan.finish(view, &mut reply).await?;
         reply.push_totals(scan.answer());
-        let last = scan.last.take().filter(|_| scan.more);
-        let next = last.map(|mut key| {
+        let next = if scan.more
+            && let Some(mut key) = scan.last.take()
+        {
             key.push(0);
-            RangeRequest { key: key.into(), revision: scan.at, ..request.clone() }
-        });
+            Some(RangeRequest { key: key.into(), revision: scan.at, ..request.clone() })
+        } else {
+            None
+        };
         Ok(Self { reply, next })
     }
 

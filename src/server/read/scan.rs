@@ -169,7 +169,8 @@ impl<'q> Scan<'q> {
     fn walk(&mut self, view: &View, sink: &mut impl Sink, slice: Slice) -> Result<(), Error> {
         let start = std::mem::take(&mut self.next);
         let end = KeyRange::new(&self.request.key, &self.request.range_end).end;
-        let (mut rows, mut bytes) = (0, 0);
+        let mut rows = 0;
+        let mut bytes = 0;
         let at = self.at;
         let mut batch = Vec::new();
         let ended = view.walk(KeyRange { start: &start, end }, at, |found| {
@@ -214,7 +215,8 @@ impl<'q> Scan<'q> {
         sink: &mut impl Sink,
         max: usize,
     ) -> Result<bool, Error> {
-        let (mut emitted, mut bytes) = (0_usize, 0);
+        let mut emitted = 0_usize;
+        let mut bytes = 0;
         view.encoded_each(batch, |found, record| {
             let added = sink.record(found.modified, record, self.projection);
             bytes += added.map_err(|error| unreadable(found.modified, &error))?;
@@ -240,7 +242,8 @@ impl<'q> Scan<'q> {
         }
         self.batch = emitted;
         // The keys that were not emitted will be visited again, so they must not count as scanned.
-        (self.scanned, self.more) = (self.emitted, false);
+        self.scanned = self.emitted;
+        self.more = false;
         self.resume_after(last);
         Ok(false)
     }
@@ -317,7 +320,8 @@ impl<'q> Scan<'q> {
         from: usize,
         slice: Slice,
     ) -> Result<(), Error> {
-        let (mut at, mut bytes) = (from, 0);
+        let mut at = from;
+        let mut bytes = 0;
         while let Some((_, row, key)) = self.sorted.get(at) {
             if at - from >= slice.rows || bytes >= slice.bytes {
                 self.stage = Stage::Emit(at);

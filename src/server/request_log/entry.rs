@@ -94,7 +94,8 @@ impl Entry<'_> {
 
 impl fmt::Display for Entry<'_> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let (client, error) = (self.client_text(), self.error_text());
+        let client = self.client_text();
+        let error = self.error_text();
         let line = RequestLine {
             client: &client,
             via: self.via_gateway.then_some("gateway"),

@@ -58,8 +58,10 @@ impl Fields {
     }
 
     fn bytes(self, name: &str, bytes: &[u8]) -> Self {
+        if bytes.is_empty() {
+            return self;
+        }
         match self.format {
-            _ if bytes.is_empty() => self,
             Format::Current => self.always(name, quote_utf8(bytes)),
             Format::Old => {
                 let mut text = Vec::new();

@@ -198,7 +198,8 @@ impl Observer for OpenCall {
                 replies::describe(&mut self.line.result, method, reply);
             }
             Shape::ServerStream { replies, bytes } => {
-                (*replies, *bytes) = (*replies + 1, *bytes + reply.len() as u64);
+                *replies += 1;
+                *bytes += reply.len() as u64;
                 // Each reply of RangeStream wraps a `RangeResponse`.
                 let reply = if method == "RangeStream" { replies::part(reply, 1) } else { reply };
                 self.line.revision = replies::revision(reply).or(self.line.revision);

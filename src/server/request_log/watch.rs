@@ -50,7 +50,8 @@ impl Watchers {
     }
 
     pub(super) fn sent(&mut self, reply: &[u8], lines: &mut Lines) {
-        let (id, is_canceled) = (integer(reply, WATCH_ID), integer(reply, CANCELED) != 0);
+        let id = integer(reply, WATCH_ID);
+        let is_canceled = integer(reply, CANCELED) != 0;
         if integer(reply, CREATED) != 0 {
             let Some(mut line) = self.requested.pop_front() else { return };
             line.revision = replies::revision(reply);
@@ -65,7 +66,8 @@ impl Watchers {
             watcher.line.revision = replies::revision(reply).or(watcher.line.revision);
         }
         if is_canceled && let Some(watcher) = self.started.remove(&id) {
-            let (mut line, compacted) = (watcher.end(id), integer(reply, COMPACT_REVISION));
+            let mut line = watcher.end(id);
+            let compacted = integer(reply, COMPACT_REVISION);
             line.result.number("compact_revision", compacted);
             lines.write(&mut line, (compacted != 0).then_some(&texts::COMPACTED));
         }

@@ -124,7 +124,10 @@ impl Hub {
     fn read(&mut self, group_id: u32, group: &mut Group, view: &View) -> Result<i64, Error> {
         let limit = self.groups.first_from(group.position).unwrap_or(i64::MAX);
         let max = self.budget.share(MIN_BUFFERED_BYTES, MAX_BUFFERED_BYTES);
-        let (mut main, mut rows, mut bytes, mut reached) = (0, 0, 0, None);
+        let mut main = 0;
+        let mut rows = 0;
+        let mut bytes = 0;
+        let mut reached = None;
         let mut matches = Vec::new();
         view.changes(group.position, |change| {
             if change.revision.main != main {
@@ -139,7 +142,8 @@ impl Hub {
                     return Ok(ControlFlow::Break(()));
                 }
             }
-            (rows, bytes) = (rows + 1, bytes + change.record.len());
+            rows += 1;
+            bytes += change.record.len();
             let record = decode(&change)?;
             matches.clear();
             group.members.find(record.key, &mut matches);
@@ -197,7 +201,8 @@ impl Hub {
             let keys = self.watcher(slot).keys.clone();
             let index = large.members.insert(&keys, slot);
             let watcher = self.watcher_mut(slot);
-            (watcher.state, watcher.index) = (State::Group(group_id), index);
+            watcher.state = State::Group(group_id);
+            watcher.index = index;
         }
         large.touched.append(&mut small.touched);
         large.bytes += small.bytes;
@@ -208,7 +213,8 @@ impl Hub {
     /// Sends the buffered events. If a watcher's queue is full, its events are dropped and the
     /// watcher is parked. It reads those events from history again when it resumes.
     fn flush(&mut self, group_id: u32, group: &mut Group, revision: i64) {
-        (group.bytes, group.revisions) = (0, 0);
+        group.bytes = 0;
+        group.revisions = 0;
         let mut last: Option<Events> = None;
         for slot in std::mem::take(&mut group.touched) {
             // The watcher may have been canceled, and its slot reused.
@@ -228,7 +234,8 @@ impl Hub {
             last = Some(events.clone());
             if !self.send(slot, revision, events) {
                 let watcher = self.watcher(slot);
-                let (keys, index) = (watcher.keys.clone(), watcher.index);
+                let keys = watcher.keys.clone();
+                let index = watcher.index;
                 if let Some(moved) = group.members.remove(&keys, index) {
                     self.watcher_mut(moved).index = index;
                 }
@@ -242,7 +249,8 @@ impl Hub {
     fn cancel_compacted(&mut self, group: &mut Group, compacted: i64) {
         for slot in group.members.drain() {
             let watcher = self.watcher(slot);
-            let (stream, id) = (watcher.stream, watcher.id);
+            let stream = watcher.stream;
+            let id = watcher.id;
             if self.stream(stream).queue.has_room(&self.budget) {
                 self.watcher_mut(slot).state = State::Ended;
                 self.counts.slow -= 1;

@@ -195,13 +195,16 @@ impl Hub {
         match self.add(stream.0, request, current) {
             Ok(slot) => {
                 let watcher = self.watcher(slot);
-                let (id, keys, from) = (watcher.id, watcher.keys.clone(), watcher.from);
+                let id = watcher.id;
+                let keys = watcher.keys.clone();
+                let from = watcher.from;
                 // The confirmation must precede the watcher's first event.
                 self.reply(stream.0, id, current, Payload::Created);
                 if from > current {
                     let index = self.synced.insert(&keys, slot);
                     let watcher = self.watcher_mut(slot);
-                    (watcher.state, watcher.index) = (State::Synced, index);
+                    watcher.state = State::Synced;
+                    watcher.index = index;
                 } else {
                     self.counts.slow += 1;
                     self.join_group(slot);
@@ -299,7 +302,8 @@ impl Hub {
     /// There is no response if the stream has no watchers or its queue is full. There is also none
     /// if any of its watchers is behind, starts in the future or was canceled by a compaction.
     pub(crate) fn progress(&mut self, stream: StreamId, view: &View) {
-        let (revision, progress_revision) = (self.revision, view.revision());
+        let revision = self.revision;
+        let progress_revision = view.revision();
         let open = self.stream_mut(stream.0);
         if revision >= progress_revision && open.progress_requests == 0 {
             self.send_progress(stream.0);
@@ -309,8 +313,8 @@ impl Hub {
             self.awaiting_progress.push(stream.0);
         }
         let open = self.stream_mut(stream.0);
-        (open.progress_requests, open.progress_revision) =
-            (open.progress_requests.saturating_add(1), progress_revision);
+        open.progress_requests = open.progress_requests.saturating_add(1);
+        open.progress_revision = progress_revision;
     }
 
     fn send_progress(&mut self, stream: u32) {
@@ -340,7 +344,8 @@ impl Hub {
                 continue;
             }
             let sent_event = std::mem::replace(&mut watcher.sent_event, false);
-            let (is_current, id) = (watcher.is_at(revision), watcher.id);
+            let is_current = watcher.is_at(revision);
+            let id = watcher.id;
             if is_current && !sent_event && self.stream(stream.0).queue.has_room(&self.budget) {
                 self.reply(stream.0, id, revision, Payload::Progress);
             }
@@ -369,11 +374,14 @@ impl Hub {
     fn send_new_events(&mut self, view: &View) -> Result<(), Error> {
         // The current revision's events, each with the slot of a matching watcher, in row order.
         let mut found: Vec<(u32, Rc<Event>)> = Vec::new();
-        let (mut matches, mut main, mut rows) = (Vec::new(), 0, 0);
+        let mut matches = Vec::new();
+        let mut main = 0;
+        let mut rows = 0;
         view.changes(self.revision + 1, |change| {
             if change.revision.main != main {
                 self.deliver(main, rows, &mut found);
-                (main, rows) = (change.revision.main, 0);
+                main = change.revision.main;
+                rows = 0;
             }
             rows += 1;
             let record = decode(&change)?;
@@ -447,7 +455,8 @@ impl Hub {
         self.counts.events += count;
         self.counts.pending += count;
         let list = EventList::new(events, watcher.previous, watcher.fragments);
-        let (ids, watch_id) = (self.ids, watcher.id);
+        let ids = self.ids;
+        let watch_id = watcher.id;
         let response = Response { ids, watch_id, revision, payload: Payload::Events(list) };
         stream.queue.push(response, &self.budget);
         if !std::mem::replace(&mut stream.woken, true) {
@@ -495,7 +504,8 @@ impl Hub {
 
     /// Returns a stream's next response. If there is none, `waker` is woken when one arrives.
     pub(crate) fn next(&mut self, stream: StreamId, waker: &Waker) -> Option<Response> {
-        let (limit, at) = (self.limit, stream.0);
+        let limit = self.limit;
+        let at = stream.0;
         let open = self.streams[at as usize].as_mut().expect("the stream is open");
         let response = open.queue.next(limit, &self.budget);
         match &response {
@@ -536,7 +546,8 @@ impl Hub {
     /// Parks a watcher until its stream's queue drains. The watcher must not be in a matcher.
     pub(super) fn park(&mut self, slot: u32, from: i64) {
         let watcher = self.watcher_mut(slot);
-        (watcher.state, watcher.from) = (State::Parked, from);
+        watcher.state = State::Parked;
+        watcher.from = from;
         watcher.buffered = Vec::new();
         watcher.revisions = 0;
         let stream = watcher.stream;
@@ -546,11 +557,13 @@ impl Hub {
     /// Adds a watcher to the catch-up group for its revision. The watcher must not be in a matcher.
     fn join_group(&mut self, slot: u32) {
         let watcher = self.watcher(slot);
-        let (from, keys) = (watcher.from, watcher.keys.clone());
+        let from = watcher.from;
+        let keys = watcher.keys.clone();
         let (group_id, group) = self.groups.at(from);
         let index = group.members.insert(&keys, slot);
         let watcher = self.watcher_mut(slot);
-        (watcher.state, watcher.index) = (State::Group(group_id), index);
+        watcher.state = State::Group(group_id);
+        watcher.index = index;
     }
 
     /// Adds a watcher that has caught up to the synced set. The watcher must not be in a matcher.
@@ -559,13 +572,15 @@ impl Hub {
         let index = self.synced.insert(&keys, slot);
         let watcher = self.watcher_mut(slot);
         watcher.from = watcher.from.max(from);
-        (watcher.state, watcher.index) = (State::Synced, index);
+        watcher.state = State::Synced;
+        watcher.index = index;
         self.counts.slow -= 1;
     }
 
     fn remove_synced(&mut self, slot: u32) {
         let watcher = self.watcher(slot);
-        let (keys, index) = (watcher.keys.clone(), watcher.index);
+        let keys = watcher.keys.clone();
+        let index = watcher.index;
         if let Some(moved) = self.synced.remove(&keys, index) {
             self.watcher_mut(moved).index = index;
         }
@@ -573,8 +588,10 @@ impl Hub {
 
     fn remove(&mut self, slot: u32) {
         let watcher = self.watcher(slot);
-        let (stream, id, keys, index) =
-            (watcher.stream, watcher.id, watcher.keys.clone(), watcher.index);
+        let stream = watcher.stream;
+        let id = watcher.id;
+        let keys = watcher.keys.clone();
+        let index = watcher.index;
         match watcher.state {
             State::Synced => self.remove_synced(slot),
             State::Group(group_id) => {

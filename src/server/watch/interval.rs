@@ -98,7 +98,9 @@ impl Intervals {
         if members.is_empty() {
             self.root = self.remove_node(self.root, at);
             let node = self.node_mut(at);
-            (node.start, node.end, node.max_end) = (Rc::from([]), None, None);
+            node.start = Rc::from([]);
+            node.end = None;
+            node.max_end = None;
             node.members = Vec::new();
             self.free.push(at);
         }
@@ -315,7 +317,8 @@ mod tests {
             tree.insert(&key(n), &Some(key(n + 2)), n);
         }
         let depth = |tree: &Intervals| {
-            let (mut max, mut rest) = (0, vec![(tree.root, 1)]);
+            let mut max = 0;
+            let mut rest = vec![(tree.root, 1)];
             while let Some((at, depth)) = rest.pop() {
                 if at != NONE {
                     max = max.max(depth);

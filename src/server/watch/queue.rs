@@ -100,7 +100,8 @@ impl SendQueue {
     /// Empties the queue, and returns the number of events that it held.
     pub(super) fn clear(&mut self, budget: &MemoryBudget) -> u64 {
         budget.release(self.queue.len() * ENTRY_BYTES);
-        (self.bytes, self.replies) = (0, 0);
+        self.bytes = 0;
+        self.replies = 0;
         self.queue.drain(..).map(|response| response.events()).sum()
     }
 }

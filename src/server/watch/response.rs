@@ -180,7 +180,8 @@ impl Response {
         }
         let mut first = self.clone();
         let Payload::Events(list) = &mut first.payload else { return None };
-        (list.part.1, list.more) = (from, true);
+        list.part.1 = from;
+        list.more = true;
         let mut length = first.head_length();
         let Payload::Events(list) = &mut first.payload else { return None };
         for event in &list.events.as_slice()[from as usize..to as usize] {

@@ -567,7 +567,8 @@ fn wanted(seen: &ClientWatcher, entry: &ModelEvent) -> bool {
 
 /// Checks a response against the model, and records it in `client`.
 fn read(client: &mut Client, response: &WatchResponse, all: &[ModelEvent], compacted: i64) {
-    let (id, at) = (response.watch_id, revision(response));
+    let id = response.watch_id;
+    let at = revision(response);
     if response.created {
         let (request, visible) = client.unconfirmed.remove(0);
         assert_eq!(at, visible);
@@ -597,8 +598,8 @@ fn read(client: &mut Client, response: &WatchResponse, all: &[ModelEvent], compa
     }
     assert!(!seen.canceled);
     if response.canceled {
-        (seen.canceled, seen.compacted) =
-            (true, (response.compact_revision > 0).then_some(response.compact_revision));
+        seen.canceled = true;
+        seen.compacted = (response.compact_revision > 0).then_some(response.compact_revision);
         return;
     }
     if response.events.is_empty() {

@@ -288,7 +288,8 @@ impl Applier {
 }
 
 fn log_auth_change(who: Option<&Identity>, change: &AuthChange) {
-    let ((user, role), by) = (change.subjects(), who.map(|who| &*who.user));
+    let (user, role) = change.subjects();
+    let by = who.map(|who| &*who.user);
     tracing::info!(request = change.name(), user, role, by, "applied an auth change");
 }
 

@@ -116,12 +116,15 @@ fn v3(request: InternalRaftRequest) -> Result<WriteRequest, UnsupportedEntry> {
         Ok(cluster(ClusterChange::Version(version)))
     } else if let Some(set) = request.cluster_member_attr_set {
         let attributes = set.member_attributes.unwrap_or_default();
-        let (member, name, client_urls) = (set.member_id, attributes.name, attributes.client_urls);
+        let member = set.member_id;
+        let name = attributes.name;
+        let client_urls = attributes.client_urls;
         Ok(cluster(ClusterChange::Attributes { member, name, client_urls }))
     } else if let Some(set) = request.downgrade_info_set {
-        let target = match set.enabled {
-            true => Some(Version::parse(&set.ver).ok_or_else(|| undecodable(&set.ver))?),
-            false => None,
+        let target = if set.enabled {
+            Some(Version::parse(&set.ver).ok_or_else(|| undecodable(&set.ver))?)
+        } else {
+            None
         };
         Ok(cluster(ClusterChange::Downgrade(target)))
     } else if read_only {
@@ -132,7 +135,9 @@ fn v3(request: InternalRaftRequest) -> Result<WriteRequest, UnsupportedEntry> {
 }
 
 fn v2(request: &Request) -> Result<WriteRequest, UnsupportedEntry> {
-    let (method, path, value) = (request.method(), request.path(), request.val());
+    let method = request.method();
+    let path = request.path();
+    let value = request.val();
     match method {
         "QGET" | "SYNC" => return Ok(cluster(ClusterChange::Nothing)),
         "PUT" if path == "/0/version" => {

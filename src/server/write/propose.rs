@@ -197,15 +197,16 @@ pub(crate) fn put_cost(put: &PutRequest) -> u64 {
 }
 
 pub(crate) fn txn_cost(txn: &TxnRequest) -> u64 {
-    let branch = |ops: &[RequestOp]| -> u64 {
-        let cost = |op: &RequestOp| match &op.request {
-            Some(Request::RequestPut(put)) => put_cost(put),
-            Some(Request::RequestTxn(nested)) => txn_cost(nested),
-            _ => 0,
-        };
-        ops.iter().map(cost).sum()
+    branch_cost(&txn.success).max(branch_cost(&txn.failure))
+}
+
+fn branch_cost(ops: &[RequestOp]) -> u64 {
+    let cost = |op: &RequestOp| match &op.request {
+        Some(Request::RequestPut(put)) => put_cost(put),
+        Some(Request::RequestTxn(nested)) => txn_cost(nested),
+        _ => 0,
     };
-    branch(&txn.success).max(branch(&txn.failure))
+    ops.iter().map(cost).sum()
 }
 
 /// Encodes an `InternalRaftRequest` with `request` as field `number`, followed by the header.

@@ -31,10 +31,10 @@ impl Parts {
     /// Starts the commit, apply and persist threads.
     pub fn run(self, storage: Arc<dyn Storage>) -> Result<(Node, Running), Error> {
         let Self { state, persister, applier, committer, snapshots } = self;
-        let thread = |name| move |source| Error::Thread { name, source };
         let shared = Arc::clone(&state);
         let failed = move |error: &store::Error| shared.fail(&error.to_string());
-        let background = Background::start(committer, failed).map_err(thread("commit"))?;
+        let background = Background::start(committer, failed)
+            .map_err(|source| Error::Thread { name: "commit", source })?;
         let (persist_tx, persist_rx) = mpsc::channel();
         let (apply_tx, apply_rx) = mpsc::channel();
         let (in_flight_tx, in_flight_rx) = mpsc::sync_channel(MAX_QUEUED_BATCHES);
@@ -66,22 +66,29 @@ impl Parts {
             in_flight_tx,
             abandoned: Vec::new(),
         };
-        let spawn = |name: &'static str, run: Box<dyn FnOnce() + Send>| {
-            let state = Arc::clone(&node.state);
-            let apply_tx = node.apply_tx.clone();
-            let run = move || {
-                if catch_unwind(AssertUnwindSafe(run)).is_err() {
-                    state.fail(&format!("the {name} thread panicked"));
-                    // The persist thread normally stops the apply thread, but not after a panic.
-                    let _ = apply_tx.send(ApplyMessage::Stop);
-                }
-            };
-            std::thread::Builder::new().name(name.to_owned()).spawn(run).map_err(thread(name))
-        };
-        let apply = spawn("apply", Box::new(move || apply.run(&apply_rx, &in_flight_rx)))?;
-        let persist = spawn("persist", Box::new(move || persist.run()))?;
+        let apply = spawn_stage(&node, "apply", move || apply.run(&apply_rx, &in_flight_rx))?;
+        let persist = spawn_stage(&node, "persist", move || persist.run())?;
         Ok((node.clone(), Running { node, persist, apply }))
     }
+}
+
+/// Starts a thread. If it panics, the server fails.
+fn spawn_stage(
+    node: &Node,
+    name: &'static str,
+    run: impl FnOnce() + Send + 'static,
+) -> Result<JoinHandle<()>, Error> {
+    let state = Arc::clone(&node.state);
+    let apply_tx = node.apply_tx.clone();
+    let run = move || {
+        if catch_unwind(AssertUnwindSafe(run)).is_err() {
+            state.fail(&format!("the {name} thread panicked"));
+            // The persist thread normally stops the apply thread, but not after a panic.
+            let _ = apply_tx.send(ApplyMessage::Stop);
+        }
+    };
+    let thread = std::thread::Builder::new().name(name.to_owned());
+    thread.spawn(run).map_err(|source| Error::Thread { name, source })
 }
 
 impl Running {

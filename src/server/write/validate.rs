@@ -223,7 +223,8 @@ impl<'r> Deletes<'r> {
             self.0.range::<[u8], _>((Bound::Unbounded, Bound::Included(start))).next_back()
             && bound.covers(start)
         {
-            (start, end) = (before, end.max(bound));
+            start = before;
+            end = end.max(bound);
         }
         let next = |deletes: &Self| {
             let next =
@@ -261,8 +262,8 @@ fn collect_writes(ops: &[RequestOp]) -> Result<Writes<'_>, Refused> {
     }
     for op in ops {
         let Some(Request::RequestTxn(nested)) = &op.request else { continue };
-        let (success, failure) =
-            (collect_writes(&nested.success)?, collect_writes(&nested.failure)?);
+        let success = collect_writes(&nested.success)?;
+        let failure = collect_writes(&nested.failure)?;
         for key in &success.puts {
             if all.puts.contains(key) || all.deletes.contains(key) {
                 return Err(texts::DUPLICATE_KEY);

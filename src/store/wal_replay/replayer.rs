@@ -129,7 +129,8 @@ impl Replayer {
         index: u64,
         mut request: InternalRaftRequest,
     ) -> Result<(), ReplayError> {
-        let (version, leases) = (self.cluster_version.as_ref(), self.loaded.writer.leases());
+        let version = self.cluster_version.as_ref();
+        let leases = self.loaded.writer.leases();
         let verdict = self.auth.check_logged(version, &request, Some(leases));
         self.alarm_doubts.observe(index, &request, version, &self.alarms, &verdict);
         let as_3_6 = self.is_3_6();
@@ -147,25 +148,28 @@ impl Replayer {
         }
         let identity = Identity::from_header(request.header.as_ref());
         let change = AuthChange::take_from(&mut request);
-        let (writer, op) = (&mut self.loaded.writer, Op::of(&request));
+        let writer = &mut self.loaded.writer;
+        let op = Op::of(&request);
         let permitted = allowed
             && change
                 .as_ref()
                 .is_none_or(|change| self.auth.apply(identity.as_ref(), change, writer).is_ok());
-        match permitted {
+        if !permitted {
             // The denial may be wrong, because a damaged user or role record may have granted the
             // permission. Fail instead of skipping the entry.
-            false if self.auth_is_damaged && self.auth.enabled() => {
+            if self.auth_is_damaged && self.auth.enabled() {
                 return Err(ReplayError::Auth { file: self.path.clone(), index });
             }
-            false => self.refused += 1,
-            true if change.is_some() => self.applied += 1,
-            true => match apply(writer, &mut self.alarms, op, None, as_3_6) {
+            self.refused += 1;
+        } else if change.is_some() {
+            self.applied += 1;
+        } else {
+            match apply(writer, &mut self.alarms, op, None, as_3_6) {
                 Ok(Applied::Elsewhere) => {}
                 Ok(_) => self.applied += 1,
                 Err(Failure::Refused(_)) => self.refused += 1,
                 Err(Failure::Broken(error)) => return Err(error.into()),
-            },
+            }
         }
         Ok(())
     }

@@ -30,7 +30,8 @@ impl UncommittedWrites {
         summary: &Summary,
         committed: u64,
     ) -> Result<Option<Self>, ReplayError> {
-        let (mut has_writes, mut range_delete) = (false, None);
+        let mut has_writes = false;
+        let mut range_delete = None;
         summary.try_each_entry_above(wal, committed, |entry| -> Result<(), ReplayError> {
             let Ok(Payload::V3(request)) = Payload::decode(entry) else { return Ok(()) };
             has_writes |= AuthChange::is_in(&request);

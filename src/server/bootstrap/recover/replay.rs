@@ -16,7 +16,8 @@ pub(super) fn replay_entry(
     let mut skip_check = false;
     let decoded = match Payload::decode(entry) {
         Ok(Payload::V3(request)) => {
-            let (version, leases) = (applier.cluster.version(), applier.writer.leases());
+            let version = applier.cluster.version();
+            let leases = applier.writer.leases();
             let verdict = applier.auth.check_logged(version, &request, Some(leases));
             doubts.observe(entry.index, &request, version, &applier.alarms, &verdict);
             if verdict == Verdict::Allowed

@@ -94,9 +94,11 @@ async fn authenticate(
     call: Call,
     request: pb::AuthenticateRequest,
 ) -> Result<pb::AuthenticateResponse, Refused> {
-    let (node, pb::AuthenticateRequest { name, password }) = (&local.node, request);
+    let node = &local.node;
+    let pb::AuthenticateRequest { name, password } = request;
     // Free the request headers now, because a login may wait for minutes.
-    let (peer, deadline) = (call.peer, call.deadline);
+    let peer = call.peer;
+    let deadline = call.deadline;
     drop(call);
     let token = node.auth().log_in(&name, password, node.status().applied_index, deadline).await;
     if token == Err(texts::AUTH_FAILED) {
@@ -168,7 +170,8 @@ async fn get_role(
     request: pb::AuthRoleGetRequest,
 ) -> Result<pb::AuthRoleGetResponse, Refused> {
     let header = query_header(&local).await?;
-    let (caller, state) = (local.node.caller(&call)?, local.node.auth().state());
+    let caller = local.node.caller(&call)?;
+    let state = local.node.auth().state();
     let account = caller.user().and_then(|user| state.user(user).ok());
     if !account.is_some_and(|account| account.has_role(&request.role)) {
         caller.check_admin()?;

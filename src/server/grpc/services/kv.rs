@@ -185,7 +185,8 @@ async fn compact(
     call: Call,
     request: CompactionRequest,
 ) -> Result<CompactionResponse, Refused> {
-    let (physical, revision) = (request.physical, request.revision);
+    let physical = request.physical;
+    let revision = request.revision;
     let outcome = local.node.write_for(&call, validate::compaction(request)).await;
     // As in etcd, a physical request waits even if its revision was already compacted.
     let already_compacted = matches!(&outcome, Err(refused) if *refused == texts::COMPACTED);

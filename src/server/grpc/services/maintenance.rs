@@ -59,8 +59,11 @@ async fn status(local: Rc<Local>, _: Call, _: StatusRequest) -> Result<StatusRes
     let node = &local.node;
     let status = local.node.status();
     let signed = |number: u64| i64::try_from(number).unwrap_or(i64::MAX);
-    let no_leader = (status.leader == 0).then(|| texts::NO_LEADER.text.into_owned());
-    let errors = no_leader.into_iter().chain(status.alarms.iter().map(alarm_text)).collect();
+    let mut errors = Vec::new();
+    if status.leader == 0 {
+        errors.push(texts::NO_LEADER.text.into_owned());
+    }
+    errors.extend(status.alarms.iter().map(alarm_text));
     Ok(StatusResponse {
         header: Some(node.header_now()),
         version: VERSION.to_owned(),

@@ -116,7 +116,8 @@ impl Future for WatchStream<'_> {
             return Poll::Ready(Err(refused));
         }
         while this.notify.as_mut().poll(cx).is_ready() {
-            let (stream, next) = (this.guard.stream, Instant::now() + this.interval);
+            let stream = this.guard.stream;
+            let next = Instant::now() + this.interval;
             this.guard.local.watching.hub().notify(stream);
             this.notify.as_mut().reset(next);
         }
@@ -126,7 +127,8 @@ impl Future for WatchStream<'_> {
 
 impl WatchStream<'_> {
     fn read_requests(&mut self, cx: &mut Context<'_>) -> Result<(), Refused> {
-        let (local, stream) = (&self.guard.local, self.guard.stream);
+        let local = &self.guard.local;
+        let stream = self.guard.stream;
         for _ in 0..MAX_REQUESTS_PER_POLL {
             // Backpressure keeps a client that never reads from queuing unlimited replies.
             self.paused = !local.watching.hub().takes_requests(stream);
@@ -171,7 +173,8 @@ impl WatchStream<'_> {
 
     /// Moves responses from the hub to the client while the send buffer has room.
     fn send_responses(&mut self, cx: &mut Context<'_>) -> Poll<Result<(), Refused>> {
-        let (local, stream) = (&self.guard.local, self.guard.stream);
+        let local = &self.guard.local;
+        let stream = self.guard.stream;
         let mut hub = local.watching.hub();
         let outcome = loop {
             let sent = match self.out.poll_below(MAX_SEND_BYTES, cx) {

@@ -40,7 +40,8 @@ pub(super) fn rewrite_headers(payload: &mut [u8], flags: u8) {
 
 /// Returns the header block fragment of a HEADERS payload.
 fn fields(payload: &mut [u8], flags: u8) -> Option<&mut [u8]> {
-    let (mut begin, mut padding) = (0, 0);
+    let mut begin = 0;
+    let mut padding = 0;
     if flags & PADDED != 0 {
         padding = usize::from(*payload.first()?);
         begin = 1;
@@ -162,7 +163,8 @@ const CODES: [(u32, u16, &[u8]); 8] = [
 /// Decodes Huffman-coded text. Returns `None` if it has a character outside [`CODES`].
 fn decode_huffman(text: &[u8]) -> Option<Vec<u8>> {
     let mut out = Vec::with_capacity(text.len() * 8 / 5);
-    let (mut code, mut length) = (0u16, 0);
+    let mut code = 0u16;
+    let mut length = 0;
     for bit in text.iter().flat_map(|byte| (0..8).rev().map(move |at| byte >> at & 1)) {
         code = code << 1 | u16::from(bit);
         length += 1;
@@ -170,7 +172,8 @@ fn decode_huffman(text: &[u8]) -> Option<Vec<u8>> {
             && let Some(character) = characters.get(usize::from(code.checked_sub(*first)?))
         {
             out.push(*character);
-            (code, length) = (0, 0);
+            code = 0;
+            length = 0;
         } else if length > 13 {
             return None;
         }
@@ -219,7 +222,8 @@ mod tests {
         if value < max {
             return vec![first | byte(value)];
         }
-        let (mut out, mut rest) = (vec![first | byte(max)], value - max);
+        let mut out = vec![first | byte(max)];
+        let mut rest = value - max;
         while rest >= 0x80 {
             out.push(byte(rest & 0x7f) | 0x80);
             rest >>= 7;
@@ -304,7 +308,8 @@ mod tests {
             ];
             all.concat()
         };
-        let (bytes, wanted) = (frames("/a/b"), frames("xxxx"));
+        let bytes = frames("/a/b");
+        let wanted = frames("xxxx");
         for chunk_size in 1..=bytes.len() {
             assert_eq!(filter(&bytes, chunk_size), wanted);
         }

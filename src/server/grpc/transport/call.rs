@@ -62,7 +62,8 @@ impl Call {
     ///
     /// A gateway call has none, because a gateway's certificate does not identify its clients.
     pub(crate) fn common_name(&self) -> Option<&str> {
-        self.common_name.as_deref().filter(|_| !self.via_gateway())
+        let name = self.common_name.as_deref()?;
+        if self.via_gateway() { None } else { Some(name) }
     }
 
     /// Returns whether a reply is compressed or converted to JSON, so that it cannot have a gap.
@@ -141,7 +142,8 @@ pub(crate) fn check_binary_metadata(headers: &HeaderMap) -> Result<(), Refused> 
     let binary = headers.iter().filter(|(name, _)| name.as_str().ends_with("-bin"));
     for (name, value) in binary {
         if let Some(at) = base64_error_offset(value.as_bytes()) {
-            let (name, value) = (quoted(name.as_str().as_bytes()), quoted(value.as_bytes()));
+            let name = quoted(name.as_str().as_bytes());
+            let value = quoted(value.as_bytes());
             let text = format!(
                 "malformed binary metadata {value} in header {name}: illegal base64 data at input byte {at}"
             );

@@ -321,7 +321,8 @@ impl Messages {
     fn push(&mut self, part: Bytes) -> Result<(), Refused> {
         let before = self.frames.copied();
         self.frames.push(part);
-        let (more, held) = (self.frames.copied() - before, &self.unfinished.0);
+        let more = self.frames.copied() - before;
+        let held = &self.unfinished.0;
         held.set(held.get() + more);
         if more > 0 && held.get() > self.limits.unfinished {
             return Err(BUFFERS_FULL);
@@ -427,7 +428,8 @@ mod tests {
     #[test]
     fn gzip_round_trips_and_errors_match_grpc_go() {
         let message = PutRequest { value: vec![b'x'; 10_000].into(), ..PutRequest::default() };
-        let (plain, mut zipped) = (message.frame(), BytesMut::new());
+        let plain = message.frame();
+        let mut zipped = BytesMut::new();
         zip(&plain, &mut zipped);
         assert!(zipped.len() < 200);
         assert_eq!((zipped[0], zipped[4] as usize), (1, zipped.len() - HEADER_BYTES));
@@ -441,7 +443,8 @@ mod tests {
             bytes[at] = byte;
             bytes
         };
-        let (in_header, in_body) = ("decompress the message", "read decompressed data");
+        let in_header = "decompress the message";
+        let in_body = "read decompressed data";
         for (bytes, step, reason) in [
             (Vec::new(), in_header, "EOF"),
             (good[..5].to_vec(), in_header, "unexpected EOF"),

@@ -87,7 +87,8 @@ fn delay_request<S: Admit>(
 }
 
 fn delay_reply<S: Admit>(handler: &Handler<S>, started: Started<S>, delay: Duration) -> Answer {
-    let (interrupt, content_type) = (started.interrupt(), started.content_type.clone());
+    let interrupt = started.interrupt();
+    let content_type = started.content_type.clone();
     let answer = handler(started);
     Box::pin(async move {
         let response = answer.await;

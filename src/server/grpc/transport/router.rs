@@ -190,7 +190,8 @@ impl<S: Admit> Table<S> {
         choose: impl Fn(&'static str) -> Option<Injection> + Clone + 'static,
     ) -> Self {
         for Entry { path, streams, run } in std::mem::take(&mut self.methods).into_values() {
-            let (choose, run) = (choose.clone(), Handler::<S>::from(run));
+            let choose = choose.clone();
+            let run = Handler::<S>::from(run);
             self = self.add(path, streams, move |started| match choose(path) {
                 Some(injection) => injection.run(&run, started),
                 None => run(started),
@@ -266,7 +267,8 @@ impl<S: Admit> Table<S> {
         let begun = Instant::now();
         let (parts, body) = request.into_parts();
         let reject = |status, answer_type, error: &Refused| {
-            let (path, peer) = (parts.uri.path(), peer.address);
+            let path = parts.uri.path();
+            let peer = peer.address;
             self.log_rejected(&Rejected { path, peer, via_gateway: false, error });
             rejection(status, answer_type, error)
         };
@@ -381,7 +383,9 @@ where
     F: FnOnce(Rc<S>, Call, Messages, Outgoing<R>) -> A + 'static,
     A: Future<Output = Result<(), Refused>> + 'static,
 {
-    let (gzip, method, deadline) = (started.gzip(), started.call.method, started.call.deadline);
+    let gzip = started.gzip();
+    let method = started.call.method;
+    let deadline = started.call.deadline;
     let Started { state, streams, call, content_type, messages } = started;
     let outgoing = Outgoing::<R>::new(gzip, messages.observed.clone());
     let host = Rc::clone(&state);

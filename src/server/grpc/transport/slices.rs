@@ -73,8 +73,12 @@ impl Sliced {
     }
 
     fn set_counted(&mut self, is_counted: bool) {
-        let others = self.turns.senders.get() - usize::from(self.is_counted);
-        self.turns.senders.set(others + usize::from(is_counted));
+        let senders = &self.turns.senders;
+        if is_counted && !self.is_counted {
+            senders.set(senders.get() + 1);
+        } else if !is_counted && self.is_counted {
+            senders.set(senders.get() - 1);
+        }
         self.is_counted = is_counted;
     }
 

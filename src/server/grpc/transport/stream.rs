@@ -332,7 +332,8 @@ impl Running {
         streams: &Rc<Streams>,
         handler: Handler,
     ) -> Self {
-        let (shared, streams) = (Rc::clone(&outgoing.shared), Rc::clone(streams));
+        let shared = Rc::clone(&outgoing.shared);
+        let streams = Rc::clone(streams);
         let id = streams.opened.get();
         streams.opened.set(id + 1);
         streams.open.borrow_mut().insert(id, Rc::downgrade(&shared));
@@ -353,7 +354,8 @@ impl Running {
     /// Waits for the first reply. Returns the handler's result if it ends without one.
     pub(crate) async fn status_without_replies(&self) -> Option<Result<(), Refused>> {
         poll_fn(|cx| self.poll_ready(cx)).await;
-        self.shared.outcome.borrow().clone().filter(|_| self.shared.buffer.borrow().is_empty())
+        let outcome = self.shared.outcome.borrow().clone()?;
+        self.shared.buffer.borrow().is_empty().then_some(outcome)
     }
 
     /// Returns the next bytes, or `Err` with the final status. A status of `None` means OK.

@@ -46,7 +46,8 @@ where
 {
     let gzip = started.gzip();
     let Started { state, call, content_type, mut messages, .. } = started;
-    let (tracker, observed) = (CallTracker::new(&state, &call), messages.observed.clone());
+    let tracker = CallTracker::new(&state, &call);
+    let observed = messages.observed.clone();
     let responder = Responder { tracker, observed, content_type, gzip, on_deadline };
     // The request usually arrives together with its headers.
     if let Some(message) = messages.next().now_or_never() {
@@ -80,7 +81,8 @@ where
         Ok(request) => request,
         Err(error) => return Box::pin(ready(responder.finish(Err(error)))),
     };
-    let deadline = call.deadline.filter(|_| responder.on_deadline == OnDeadline::DropHandler);
+    let deadline =
+        if responder.on_deadline == OnDeadline::DropHandler { call.deadline } else { None };
     let work = handler(Rc::clone(&responder.tracker.state), call, request);
     let finish = move |reply: Result<R, Refused>| responder.finish(reply.map(R::into));
     // An async block would store `work` twice: as a capture and as the awaited future.
