@@ -86,6 +86,7 @@ pub(crate) use shared::Shared;
 pub(crate) use view::RangeSummary;
 pub use view::{RangeItem, View, WalkOutcome};
 pub(crate) use wal_replay::Replayed;
+pub(crate) use wal_replay::admission::WalAdmission;
 pub(crate) use wal_replay::replay_onto;
 pub(crate) use wal_replay::replayer::Replayer;
 pub(crate) use wal_replay::uncommitted::{ReplayEnd, UncommittedWrites};

@@ -15,6 +15,7 @@
 //! database and no `.snap.db` file. Without that file, the WAL must hold every entry from the
 //! consistent index to the snapshot.
 
+pub(super) mod admission;
 pub(super) mod replayer;
 mod tail;
 pub(super) mod uncommitted;
@@ -245,8 +246,8 @@ pub(crate) fn replay_onto(
         Ok(())
     })?;
     replayer.commit()?;
-    let Replayer { mut loaded, applied, refused, ambiguous, alarm_doubts, .. } = replayer;
-    loaded.warnings.extend(alarm_doubts.warnings());
+    let Replayer { mut loaded, applied, refused, ambiguous, admission, .. } = replayer;
+    loaded.warnings.extend(admission.warnings());
     for (index, ambiguity) in ambiguous {
         loaded.warnings.push(format!("WAL entry {index}: {ambiguity}"));
     }

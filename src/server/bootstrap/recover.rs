@@ -26,7 +26,7 @@ use crate::format::wal::{
 };
 use crate::pb::raftpb::HardState;
 use crate::pb::write::Release;
-use crate::store::auth::{AuthState, GrantOrder};
+use crate::store::auth::AuthState;
 use crate::store::{self, Alarms, Loaded};
 
 use self::release::{detect_release, minor};
@@ -438,15 +438,14 @@ impl Recovery<'_> {
                 Ok(())
             })?;
         }
-        let mut doubts = store::AlarmDoubts::default();
-        let mut grant_order = GrantOrder::default();
+        let mut admission = store::WalAdmission::default();
         let mut applier = Applier::new(writer, alarms, cluster, apply_options);
         applier.auth = Arc::new(auth);
         summary.try_each_entry_above(&wal, from, |entry| -> Result<(), Error> {
             if entry.index > to {
                 return Ok(());
             }
-            replay::replay_entry(&mut applier, &mut doubts, &mut grant_order, entry)?;
+            replay::replay_entry(&mut applier, &mut admission, entry)?;
             if applier.writer.due(std::time::Instant::now()).is_some_and(|due| due.is_zero())
                 && let Some(job) = applier.writer.freeze()
             {
@@ -454,7 +453,7 @@ impl Recovery<'_> {
             }
             Ok(())
         })?;
-        for warning in doubts.warnings() {
+        for warning in admission.warnings() {
             tracing::warn!("{warning}");
         }
         let force_snapshot = downgrade::lacks_snapshot(&wal, &summary, base.start.index, &applier)?;

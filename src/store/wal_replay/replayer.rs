@@ -7,9 +7,9 @@ use crate::format::schema::{Bucket, Row, StorageVersion, Version};
 use crate::format::wal::{Entry, Payload, PayloadError};
 use crate::pb::etcdserverpb::InternalRaftRequest;
 use crate::store::apply::{Alarms, Applied, Failure, Op, apply};
-use crate::store::auth::{Ambiguity, AuthChange, AuthState, GrantOrder, Identity, Verdict};
+use crate::store::auth::{Ambiguity, AuthChange, AuthState, Identity};
 use crate::store::load::{Loaded, each_row};
-use crate::store::{AlarmDoubts, Error, ReplayError};
+use crate::store::{Error, ReplayError, WalAdmission};
 
 /// Applies changes to keys, leases, alarms and auth. Does not store membership or version changes.
 pub(crate) struct Replayer {
@@ -20,12 +20,11 @@ pub(crate) struct Replayer {
     pub(crate) refused: u64,
     /// The entries whose outcome in etcd is unknown. The caller reports them.
     pub(crate) ambiguous: Vec<(u64, Ambiguity)>,
-    pub(crate) alarm_doubts: AlarmDoubts,
+    pub(crate) admission: WalAdmission,
     cluster_version: Option<Version>,
     alarms: Alarms,
     auth: AuthState,
     auth_is_damaged: bool,
-    grant_order: GrantOrder,
     /// Whether the storage version is 3.6 or later. etcd stores lease checkpoints from 3.6 on.
     stores_checkpoints: bool,
     path: PathBuf,
@@ -51,12 +50,11 @@ impl Replayer {
             applied: 0,
             refused: 0,
             ambiguous: Vec::new(),
-            alarm_doubts: AlarmDoubts::default(),
+            admission: WalAdmission::default(),
             cluster_version,
             alarms: Alarms::load(&view)?,
             auth,
             auth_is_damaged: !damaged.is_empty(),
-            grant_order: GrantOrder::default(),
             stores_checkpoints: matches!(version, StorageVersion::Stored(_)),
             path,
         })
@@ -131,26 +129,17 @@ impl Replayer {
     ) -> Result<(), ReplayError> {
         let version = self.cluster_version.as_ref();
         let leases = self.loaded.writer.leases();
-        let verdict = self.auth.check_logged(version, &request, Some(leases));
-        self.alarm_doubts.observe(index, &request, version, &self.alarms, &verdict);
-        let as_3_6 = self.is_3_6();
-        let allowed = match verdict {
-            Verdict::Allowed => true,
-            Verdict::Denied => false,
-            Verdict::DependsOnPatch(doubt) => {
-                let allowed = doubt.is_applied();
-                self.ambiguous.push((index, Ambiguity::Patch(doubt)));
-                allowed
-            }
-        };
-        if allowed && let Some(ambiguity) = self.grant_order.observe(&self.auth, &request) {
+        let ruling =
+            self.admission.admit(index, &request, version, &self.auth, leases, &self.alarms);
+        for ambiguity in ruling.ambiguities {
             self.ambiguous.push((index, ambiguity));
         }
+        let as_3_6 = self.is_3_6();
         let identity = Identity::from_header(request.header.as_ref());
         let change = AuthChange::take_from(&mut request);
         let writer = &mut self.loaded.writer;
         let op = Op::of(&request);
-        let permitted = allowed
+        let permitted = ruling.is_allowed
             && change
                 .as_ref()
                 .is_none_or(|change| self.auth.apply(identity.as_ref(), change, writer).is_ok());
