@@ -46,11 +46,10 @@ pub(crate) fn ignored_message(arguments: &[OsString]) -> Diagnostic {
 fn describe_extra(summary: &str, arguments: &[OsString]) -> Diagnostic {
     let list: Vec<_> = arguments.iter().map(|arg| quoted(arg.as_encoded_bytes())).collect();
     let is_flag = |arg: &OsString| matches!(arg.as_encoded_bytes(), [b'-', b'-' | b'a'..=b'z', ..]);
-    let hint = match arguments.iter().any(is_flag) {
-        true => {
-            "a flag after -- has no effect; write all flags first, and quote a value with spaces"
-        }
-        false => "quote an argument that contains spaces",
+    let hint = if arguments.iter().any(is_flag) {
+        "a flag after -- has no effect; write all flags first, and quote a value with spaces"
+    } else {
+        "quote an argument that contains spaces"
     };
     Diagnostic::new(format!("{summary}: {}", list.join(" "))).hint(hint)
 }

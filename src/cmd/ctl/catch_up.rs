@@ -14,9 +14,10 @@ pub(super) const CORRUPT_HINT: &str =
     "first replace the corrupt member; `ekctl doctor` finds it, and prints the steps";
 
 pub(super) fn advise(lagging: &[(&Member, Lag)]) -> &'static str {
-    match lagging.iter().all(|(_, lag)| *lag == Lag::Stalled) {
-        true => "run `ekctl doctor`",
-        false => "try again later, or wait for the voters with --wait 10m",
+    if lagging.iter().all(|(_, lag)| *lag == Lag::Stalled) {
+        "run `ekctl doctor`"
+    } else {
+        "try again later, or wait for the voters with --wait 10m"
     }
 }
 

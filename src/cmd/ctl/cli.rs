@@ -285,7 +285,8 @@ mod tests {
             "ekctl user add app:hunter2 --new-user-password hunter2",
         ] {
             let parsed = <super::Ctl as clap::Parser>::try_parse_from(line.split(' ')).unwrap();
-            let (text, bytes) = (format!("{parsed:?}"), format!("{:?}", b"hunter2"));
+            let text = format!("{parsed:?}");
+            let bytes = format!("{:?}", b"hunter2");
             assert!(!text.contains("hunter2"), "{text}");
             assert!(!text.contains(bytes.trim_matches(['[', ']'])), "{text}");
         }

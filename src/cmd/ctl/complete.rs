@@ -85,9 +85,16 @@ async fn list(
     Ok(match subject {
         Subject::Keys => {
             let segments = client.next_segments(typed.as_bytes(), MAX_KEYS).await?;
-            let names = segments.names.into_iter().filter_map(|name| String::from_utf8(name).ok());
+            let mut names: Vec<_> = segments
+                .names
+                .into_iter()
+                .filter_map(|name| String::from_utf8(name).ok())
+                .collect();
             // A shell inserts what all candidates share, which would be wrong for a partial list.
-            names.chain(segments.is_partial.then(|| typed.to_owned())).collect()
+            if segments.is_partial {
+                names.push(typed.to_owned());
+            }
+            names
         }
         Subject::Members => {
             let list = client.member_list(MemberListRequest { linearizable: false }).await?;
@@ -126,7 +133,9 @@ async fn object_names(client: &Client, collection: &str, typed: &str) -> Vec<Str
         let found_names =
             found.names.iter().filter_map(|key| str::from_utf8(key.get(collection.len()..)?).ok());
         names.extend(found_names.map(|name| format!("{earlier}{name}")));
-        names.extend(found.is_partial.then(|| typed.to_owned()));
+        if found.is_partial {
+            names.push(typed.to_owned());
+        }
     }
     names
 }

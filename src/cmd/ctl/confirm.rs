@@ -19,7 +19,7 @@ pub(super) fn is_interactive() -> bool {
 
 /// Like [`is_interactive`], for a command that may have read its input from stdin.
 pub(super) fn can_ask(reads_stdin: bool) -> bool {
-    is_interactive() || reads_stdin && io::stderr().is_terminal()
+    is_interactive() || (reads_stdin && io::stderr().is_terminal())
 }
 
 /// Names the cluster, and the saved context if one selected it.

@@ -54,8 +54,9 @@ fn run(words: &[OsString], mode: Mode) -> Exit {
         write_stderr(&parser::lost_value_warnings(&line.given));
     }
     let mut context = Context::new(mode, words, line.args.globals, line.inherited, surplus);
-    (context.reach, context.effect, context.given) =
-        (reach(&line.args.command), effect, line.given);
+    context.reach = reach(&line.args.command);
+    context.effect = effect;
+    context.given = line.given;
     let done = dispatch(&line.args.command, &mut context).and_then(|()| context.check_surplus());
     let mut done = done.map_err(|error| explain_format(error, &context));
     // An error of `make-mirror` can be about the destination.
@@ -70,8 +71,10 @@ fn run(words: &[OsString], mode: Mode) -> Exit {
 
 /// Lists the formats after a rejected `-w`.
 fn explain_format(error: Error, context: &Context) -> Error {
-    let is_format = *error.kind() == ErrorKind::Format;
-    error.hints(is_format.then(|| context.inherited.format_hint(&context.globals.write_out)))
+    if *error.kind() != ErrorKind::Format {
+        return error;
+    }
+    error.hint(context.inherited.format_hint(&context.globals.write_out))
 }
 
 fn reach(command: &Command) -> Reach {

@@ -54,7 +54,8 @@ pub(super) async fn run_in_background(
     variables: &[(&'static str, OsString)],
     keep_existing: bool,
 ) -> Result<(), Ended> {
-    let (words, variables) = (words.to_vec(), variables.to_vec());
+    let words = words.to_vec();
+    let variables = variables.to_vec();
     let name = words.first().cloned().unwrap_or_default();
     match run_on_thread(move || run(&words, &variables, keep_existing)).await {
         Ok(ended) => ended,

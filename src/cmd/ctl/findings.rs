@@ -98,7 +98,9 @@ impl Findings {
         let mut stops = Vec::new();
         let mut exit = None;
         let mut stop = |findings: &mut Vec<Diagnostic>, code| {
-            exit = exit.or((!findings.is_empty()).then_some(code));
+            if exit.is_none() && !findings.is_empty() {
+                exit = Some(code);
+            }
             stops.append(findings);
         };
         stop(&mut self.mistakes.0, Exit::BadArgs);
@@ -106,7 +108,7 @@ impl Findings {
             stop(&mut self.refusals, consent.refusal);
         }
         let is_unanswered = consent.writes && !consent.yes && !consent.can_ask;
-        if let Some(last) = self.risks.last_mut().filter(|_| is_unanswered) {
+        if is_unanswered && let Some(last) = self.risks.last_mut() {
             last.hints.push(format!("{}; to accept the risk, pass --yes", consent.declined));
             stop(&mut self.risks, Exit::Interrupted);
         }

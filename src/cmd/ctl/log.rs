@@ -33,11 +33,11 @@ pub(crate) enum Field<'a> {
 const CLIENT_LEVEL: &str = "ETCD_CLIENT_DEBUG";
 
 fn level_of(text: &str) -> Option<usize> {
-    match text.to_ascii_lowercase().as_str() {
-        "" => Some(1),
-        _ if text == "true" => Some(1),
-        lower => LOG_LEVELS.iter().position(|level| *level == lower),
+    if text.is_empty() || text == "true" {
+        return Some(1);
     }
+    let lower = text.to_ascii_lowercase();
+    LOG_LEVELS.iter().position(|level| *level == lower)
 }
 
 fn client_level() -> Option<usize> {
@@ -75,15 +75,10 @@ impl LogLine<'_> {
         object.always_text("ts", &zap::stamp(at))?;
         object.text("logger", self.logger)?;
         object.always_text("caller", self.caller)?;
-        let text = |name: &str, text: &str, object: &mut Object<'_>| {
-            let mut quoted = String::with_capacity(text.len() + 2);
-            zap::string(&mut quoted, text);
-            object.member(name)?.write_all(quoted.as_bytes())
-        };
-        text("msg", self.msg, &mut object)?;
+        write_zap_string("msg", self.msg, &mut object)?;
         for (name, value) in self.fields {
             match value {
-                Field::Text(value) => text(name, value, &mut object)?,
+                Field::Text(value) => write_zap_string(name, value, &mut object)?,
                 Field::Number(number) => object.value(name, *number)?,
             }
         }
@@ -94,6 +89,13 @@ impl LogLine<'_> {
         line.push(b'\n');
         Ok(())
     }
+}
+
+/// Writes a member whose value is escaped as zap escapes it.
+fn write_zap_string(name: &str, text: &str, object: &mut Object<'_>) -> io::Result<()> {
+    let mut quoted = String::with_capacity(text.len() + 2);
+    zap::string(&mut quoted, text);
+    object.member(name)?.write_all(quoted.as_bytes())
 }
 
 #[cfg(test)]

@@ -89,9 +89,10 @@ pub(super) fn risk_labels(risk: Risk) -> (&'static str, &'static str) {
 /// Returns the explanation and the next step for a value that the API server may be unable to read.
 pub(super) fn explain_unreadable(unreadable: &Unreadable) -> (String, &'static str) {
     let Some(key) = &unreadable.key else {
-        let cause = match unreadable.by_configuration {
-            true => "--encryption-config has no identity provider for its resource",
-            false => "every live object of its resource is encrypted",
+        let cause = if unreadable.by_configuration {
+            "--encryption-config has no identity provider for its resource"
+        } else {
+            "every live object of its resource is encrypted"
         };
         return (
             format!("the API server may be unable to read an unencrypted value, because {cause}"),
@@ -99,9 +100,10 @@ pub(super) fn explain_unreadable(unreadable: &Unreadable) -> (String, &'static s
              the objects with `ekutl k8s manifests`",
         );
     };
-    let cause = match unreadable.by_configuration {
-        true => format!("--encryption-config cannot decrypt it with key {key}"),
-        false => format!("no live object of its resource uses key {key}"),
+    let cause = if unreadable.by_configuration {
+        format!("--encryption-config cannot decrypt it with key {key}")
+    } else {
+        format!("no live object of its resource uses key {key}")
     };
     (
         format!("{}, because {cause}", risk_labels(Risk::EncryptionKey).1),

@@ -116,8 +116,11 @@ impl Ending<'_> {
             // The outcome of an uncounted range is unknown if the user may not read the revision.
             let is_known = self.read_at.is_some() || self.tally.total.is_some();
             let is_interrupted = self.interrupt.signal.get().is_some();
-            let note = (is_interrupted && is_known).then(|| Diagnostic::lone_note(self.how_far()));
-            return failure.followed_by(lines(note.as_slice()));
+            let mut notes = Vec::new();
+            if is_interrupted && is_known {
+                notes.push(Diagnostic::lone_note(self.how_far()));
+            }
+            return failure.followed_by(lines(&notes));
         }
         let is_full = failure.is(errors::NO_SPACE);
         let compacted = self.find_compacted();
@@ -173,7 +176,7 @@ impl Ending<'_> {
 
     fn how_to_undo(&self, is_compacted: bool, is_full: bool) -> Vec<Diagnostic> {
         let revisions = self.revisions();
-        if let Some(lost) = before(&revisions).filter(|_| is_compacted) {
+        if is_compacted && let Some(lost) = before(&revisions) {
             let text =
                 format!("revision {lost} was compacted, so only a backup has the old values");
             return vec![Diagnostic::lone_note(text)];
@@ -184,12 +187,12 @@ impl Ending<'_> {
             let command = self.undo.line(format!("--{flag}={revisions}"));
             let text = format!("to undo this before the next compaction, run:\n  {command}");
             advice.push(Diagnostic::lone_hint(text));
-            advice.extend(is_full.then(|| {
-                Diagnostic::lone_note(format_args!(
+            if is_full {
+                advice.push(Diagnostic::lone_note(format_args!(
                     "the undo may need free space too; after a compaction, only an earlier \
                      snapshot has revision {before}"
-                ))
-            }));
+                )));
+            }
         }
         advice.extend(self.limits_of_undo().into_iter().map(Diagnostic::lone_note));
         advice
@@ -207,10 +210,13 @@ impl Ending<'_> {
                 "the undo lacks any earlier run, because the history since revision {start} cannot \
                  be read"
             )),
-            _ if self.is_resumed() => {
-                notes.push(format!("the undo includes the earlier runs, back to revision {start}"));
+            _ => {
+                if self.is_resumed() {
+                    notes.push(format!(
+                        "the undo includes the earlier runs, back to revision {start}"
+                    ));
+                }
             }
-            _ => {}
         }
         match (self.written.in_doubt_after, self.kind) {
             (Some(_), Kind::Deletion) => notes.push(
@@ -246,8 +252,11 @@ impl Ending<'_> {
         }
         // A request without a reply may still be applied. An open range is acceptable only if its
         // undo replaces no value.
-        let in_doubt_after = self.written.in_doubt_after.filter(|_| self.kind == Kind::Deletion);
-        ranges.extend(in_doubt_after.map(|revision| revision + 1..=i64::MAX));
+        if self.kind == Kind::Deletion
+            && let Some(revision) = self.written.in_doubt_after
+        {
+            ranges.push(revision + 1..=i64::MAX);
+        }
         ranges.into_iter().collect()
     }
 

@@ -29,7 +29,8 @@ pub(crate) fn check_deletions(
         return Ok(());
     }
     let covers = extent.matcher();
-    let (mut first, mut total) = (None, 0);
+    let mut first = None;
+    let mut total = 0;
     for change in plan.changes()? {
         let change = change?;
         if change.action() == Action::Delete && !covers(&change.key) {
@@ -42,7 +43,8 @@ pub(crate) fn check_deletions(
         KeyFile::Get(_) => "is the output of `get`, which does not show whether it is complete",
         _ => "is an export that does not cover all selected keys",
     };
-    let (keys, first) = (count(total, "key"), escape(&first));
+    let keys = count(total, "key");
+    let first = escape(&first);
     findings.refuse(needs_force(format_args!(
         "{name} {reason}, so it cannot justify deleting {keys}, such as {first}"
     )));

@@ -90,7 +90,9 @@ impl Group {
         if parts.is_empty() {
             return keys;
         }
-        parts.extend((others > 0).then(|| format!("other: {others}")));
+        if others > 0 {
+            parts.push(format!("other: {others}"));
+        }
         format!("{keys} ({})", parts.join(", "))
     }
 
@@ -115,9 +117,15 @@ pub(super) fn add_risks(
     let mut terminates_object = false;
     for change in plan.changes()? {
         let change = change?;
-        for risk in change.risks().filter(|_| change.writes()) {
-            terminates_object |= risk == Risk::Terminating && change.action() == Action::Overwrite;
-            let unreadable = change.unreadable.clone().filter(|_| risk == Risk::EncryptionKey);
+        if !change.writes() {
+            continue;
+        }
+        for risk in change.risks() {
+            if risk == Risk::Terminating && change.action() == Action::Overwrite {
+                terminates_object = true;
+            }
+            let unreadable =
+                if risk == Risk::EncryptionKey { change.unreadable.clone() } else { None };
             groups.entry((risk, unreadable)).or_default().add(&change, root, limit);
         }
     }
@@ -154,9 +162,15 @@ pub(super) fn sections(plan: &Plan, root: &Root) -> io::Result<String> {
             Action::Delete => (0, "Delete"),
             Action::Protected => (UNSAFE, "Skip"),
             Action::Overwrite => (2, "Overwrite"),
-            _ if !change.writes() => (4, "Skip"),
-            _ if change.source.is_some() => (3, "Move"),
-            _ => (3, "Create"),
+            _ => {
+                if !change.writes() {
+                    (4, "Skip")
+                } else if change.source.is_some() {
+                    (3, "Move")
+                } else {
+                    (3, "Create")
+                }
+            }
         };
         groups.entry(section).or_default().add(&change, root, PREVIEW_KEYS);
     }

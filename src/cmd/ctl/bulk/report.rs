@@ -56,7 +56,9 @@ impl<'a> Report<'a> {
             let change = change?;
             let (marker, ..) = action_labels(change.action());
             writeln!(out, "{}", color_of(marker).paint(describe(&change)))?;
-            if let Some(printer) = printer.filter(|_| shows_values(&change)) {
+            if let Some(printer) = printer
+                && shows_values(&change)
+            {
                 printer.write_diff([&change.key[..]; 2], [&change.previous, &change.value], out)?;
                 writeln!(out)?;
             }
@@ -89,17 +91,22 @@ impl Changes<'_> {
         if !change.risks.is_empty() {
             item["risks"] = change.risks().map(|risk| risk_labels(risk).0).collect();
         }
-        let Some(printer) = self.printer.filter(|_| shows_values(change)) else { return item };
+        let Some(printer) = self.printer else { return item };
+        if !shows_values(change) {
+            return item;
+        }
         let sides = [
             ("before", &change.previous, change.revision != 0),
             ("after", &change.value, change.action() != Action::Delete),
         ];
         for (name, value, exists) in sides {
-            let side = exists.then(|| match printer.object(&change.key, value, 0) {
-                Some(object) => json!({"object": object}),
-                None => Value::from_iter([member("value", value)]),
-            });
-            item[name] = side.into();
+            item[name] = if !exists {
+                Value::Null
+            } else if let Some(object) = printer.object(&change.key, value, 0) {
+                json!({"object": object})
+            } else {
+                Value::from_iter([member("value", value)])
+            };
         }
         item
     }

@@ -125,7 +125,8 @@ impl<'a> Bulk<'a> {
         };
         findings.decide(consent, || {
             let sections = sections(plan, self.root).map_err(|error| self.explain(error.into()))?;
-            let (cluster, totals) = (cluster_name(self.session), totals(&plan.summary));
+            let cluster = cluster_name(self.session);
+            let totals = totals(&plan.summary);
             Ok(format!("{action} on {cluster}:{sections}\n{totals}. Continue?"))
         })
     }
@@ -248,22 +249,23 @@ impl<'a> Bulk<'a> {
 
     pub(crate) fn explain(&self, error: EditError) -> Error {
         let failure = explain(error, self.session);
+        if !failure.is(errors::NO_SPACE) {
+            return failure;
+        }
         // The usual repair of a full database is a compaction.
-        let precaution = self.kind.before_compaction().filter(|_| failure.is(errors::NO_SPACE));
-        failure.hints(precaution)
+        failure.hints(self.kind.before_compaction())
     }
 
     fn hints(&self) -> Hints {
+        let modified = if self.undoes_revisions {
+            "`ekctl history KEY` shows the old value and the later writes"
+        } else if self.args.keep_after.is_some() {
+            "--keep-after has kept these later writes; without it, they would be overwritten or deleted"
+        } else {
+            "to include the changed keys, run the command again"
+        };
         Hints {
-            modified: match self.args.keep_after {
-                _ if self.undoes_revisions => {
-                    "`ekctl history KEY` shows the old value and the later writes"
-                }
-                Some(_) => {
-                    "--keep-after has kept these later writes; without it, they would be overwritten or deleted"
-                }
-                None => "to include the changed keys, run the command again",
-            },
+            modified,
             expired: match self.leases {
                 Some(_) => IMPORT_EXPIRED,
                 None => "`revert --restore-expired` restores such keys without a lease",

@@ -76,7 +76,8 @@ pub(super) fn report_skipped(summary: &Summary, hints: &Hints) -> Result<(), Err
     if summary.too_large > 0 {
         return Err(text.into());
     }
-    if summary.conflicts + summary.protected > 0 || hints.fails_if_expired && summary.expired > 0 {
+    if summary.conflicts + summary.protected > 0 || (hints.fails_if_expired && summary.expired > 0)
+    {
         return Err(Error::with(Exit::Conflict, text));
     }
     warn(text);

@@ -44,10 +44,12 @@ impl UndoCommand {
 
     /// Repeats the flags that decide which changes count as safe.
     pub(super) fn with_safety_flags(mut self, args: &BulkArgs) -> Self {
-        self.options.splice(..0, args.allow_unsafe.then(|| "--allow-unsafe".to_owned()));
-        let keys = args.kubernetes.encryption_config.as_deref();
-        self.options
-            .splice(..0, keys.map(|path| format!("--encryption-config={}", quote_path(path))));
+        if args.allow_unsafe {
+            self.options.insert(0, "--allow-unsafe".to_owned());
+        }
+        if let Some(path) = args.kubernetes.encryption_config.as_deref() {
+            self.options.insert(0, format!("--encryption-config={}", quote_path(path)));
+        }
         self
     }
 

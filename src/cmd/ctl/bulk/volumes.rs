@@ -17,22 +17,25 @@ pub(crate) fn add_volumes(volumes: &VolumesAtRisk, findings: &mut Findings) {
         let cause = if live.contains_key(&name) { "" } else { ", gets that policy from this plan" };
         format!("\n  {name} (claim {namespace}/{claim}{cause})")
     };
-    if let total @ 1.. = live.len() + planned.len() {
+    let total = live.len() + planned.len();
+    if total > 0 {
         let volumes = count(total as u64, "volume");
         let lines: String = live.iter().chain(planned).map(line).collect();
         let names: Vec<_> = live.keys().map(|name| quote(&escape(name.as_bytes()))).collect();
         let patch =
             format!("to keep the data, first run: kubectl patch pv {} {RETAIN}", names.join(" "));
-        findings.risk(
-            Diagnostic::new(format_args!(
-                "controllers can react to this change by deleting claims, and the reclaim policy \
-                 would then erase {volumes}:{lines}"
-            ))
-            .hints((!live.is_empty()).then_some(patch))
-            .hints((!planned.is_empty()).then_some(
-                "to keep the current policies, leave PersistentVolumes out of the selection",
-            )),
-        );
+        let mut finding = Diagnostic::new(format_args!(
+            "controllers can react to this change by deleting claims, and the reclaim policy \
+             would then erase {volumes}:{lines}"
+        ));
+        if !live.is_empty() {
+            finding = finding.hint(patch);
+        }
+        if !planned.is_empty() {
+            finding = finding
+                .hint("to keep the current policies, leave PersistentVolumes out of the selection");
+        }
+        findings.risk(finding);
     }
     if *has_unread {
         findings.ask_if(true);

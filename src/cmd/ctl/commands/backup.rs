@@ -197,7 +197,7 @@ async fn record(
     let mut terminate = listen(SignalKind::terminate())?;
     let mut request = listen(SignalKind::user_defined1())?;
     // A supervisor or a log rotation may send SIGHUP, and an exit would discard buffered changes.
-    let _ignored = (!args.once).then(|| listen(SignalKind::hangup())).transpose()?;
+    let _ignored = if args.once { None } else { Some(listen(SignalKind::hangup())?) };
     let stop = async {
         loop {
             tokio::select! {

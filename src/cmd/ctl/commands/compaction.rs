@@ -100,7 +100,7 @@ fn preview(
         writeln!(out, "would compact revision {revision}")?;
         writeln!(out, "{} would become unreadable", span(oldest, revision - 1))?;
         writeln!(out, "{} would stay readable", span(revision, current))?;
-    } else if args.keep.is_some() || oldest == 1 && revision >= 0 {
+    } else if args.keep.is_some() || (oldest == 1 && revision >= 0) {
         writeln!(out, "nothing to compact at revision {current}")?;
     } else {
         return Err(Error::new(format!(
@@ -124,7 +124,8 @@ fn current_revision(session: &Session) -> Result<i64, Error> {
 fn oldest_revision(current: i64, session: &Session) -> Result<i64, Error> {
     let (mut low, mut high) = (1, current);
     while low < high {
-        let (revision, client) = (i64::midpoint(low, high), session.client_with_timeout());
+        let revision = i64::midpoint(low, high);
+        let client = session.client_with_timeout();
         let is_readable = async {
             match client.range(RangeRequest { revision, ..revision_read() }).await {
                 Err(error) if error.is(errors::COMPACTED) => Ok(false),

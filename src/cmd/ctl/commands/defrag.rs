@@ -178,7 +178,8 @@ fn run_rolling(
         work_timeout: if needs_time { WORK_TIMEOUT } else { session.timeout() },
         metrics_urls: &Url::list(&args.metrics_urls.join(",")),
     };
-    let (mut has_begun, mut is_complete) = (false, has_all);
+    let mut has_begun = false;
+    let mut is_complete = has_all;
     let mut report = |event: Event<'_>| {
         has_begun |= matches!(event, Event::Defragmented { .. });
         is_complete &= !leaves_work(&event, endpoints.len());
@@ -196,7 +197,8 @@ fn select_endpoints(
     runtime: &Rc<CommandRuntime>,
     context: &mut Context,
 ) -> Result<(Vec<String>, bool), Error> {
-    let (mut endpoints, mut has_all) = (Vec::new(), true);
+    let mut endpoints = Vec::new();
+    let mut has_all = true;
     for target in setup.targets(args.cluster, runtime, context)? {
         match target.check() {
             // A learner is skipped anyway, and the quorum does not depend on it.

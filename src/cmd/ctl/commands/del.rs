@@ -117,7 +117,10 @@ impl DelArgs {
 
     /// Describes the range of two keys without `--range`, which the user may have meant as a list.
     fn unconfirmed_range(&self) -> Option<String> {
-        let ([key, end], false) = (&self.args[..], self.range) else { return None };
+        if self.range {
+            return None;
+        }
+        let [key, end] = &self.args[..] else { return None };
         let (key, end) = (quoted(key.as_bytes()), quoted(end.as_bytes()));
         Some(format!("Keys between {key} and {end} will be deleted."))
     }
@@ -156,9 +159,14 @@ impl DelArgs {
         let pattern = Pattern::parse(&self.pattern)?;
         self.check_selection()?;
         // Without a selection flag, the arguments must be those of etcdctl.
-        let request = (!self.keys.is_set()).then(|| self.request_without_delay()).transpose()?;
-        let request = request.filter(|_| pattern.is_none() && self.keep_after.is_none());
-        if let ([start, end], false) = (&self.args[..], self.range) {
+        let mut request =
+            if self.keys.is_set() { None } else { Some(self.request_without_delay()?) };
+        if pattern.is_some() || self.keep_after.is_some() {
+            request = None;
+        }
+        if !self.range
+            && let [start, end] = &self.args[..]
+        {
             reject_file_as_range_end(start, end, Path::exists).map_err(|error| {
                 error.hint("ekctl deletes keys in the cluster; if you mean that range, add --range")
             })?;

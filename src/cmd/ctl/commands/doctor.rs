@@ -82,11 +82,12 @@ pub(crate) struct DoctorArgs {
 }
 
 pub(in crate::cmd::ctl) fn run(args: &DoctorArgs, context: &mut Context) -> Result<(), Error> {
-    check(args, context).map_err(|failure| match failure {
-        _ if args.strict_exit && failure.exit(Mode::Native) == Exit::Error => {
+    check(args, context).map_err(|failure| {
+        if args.strict_exit && failure.exit(Mode::Native) == Exit::Error {
             failure.with_exit(Exit::CannotTell)
+        } else {
+            failure
         }
-        failure => failure,
     })
 }
 
@@ -98,13 +99,13 @@ fn check(args: &DoctorArgs, context: &mut Context) -> Result<(), Error> {
     if args.sample.0 < 0 {
         return Err(Error::usage(format!("--sample must not be negative, found {}", args.sample)));
     }
-    let parse = |text: &String| {
-        parse_target(text).ok_or_else(|| {
+    let upgrade = match &args.etcd_version {
+        Some(text) => Some(parse_target(text).ok_or_else(|| {
             let versions = UPGRADE_TARGETS.alternatives();
             Error::usage(format!("--etcd-version must be {versions}, found {text:?}"))
-        })
+        })?),
+        None => None,
     };
-    let upgrade = args.etcd_version.as_ref().map(parse).transpose()?;
     let hashes = match (args.compare_hashes, args.skip_hash) {
         (true, true) => {
             return Err(Error::usage("--compare-hashes cannot be used with --skip-hash"));
@@ -154,7 +155,7 @@ fn examine(
         findings.extend(session.block_on(outage));
         // A member that takes part in a handshake is not down.
         if setup.routes.target().is_some()
-            || !failures.is_empty() && failures.iter().all(|it| it.cause.is_tls_failure())
+            || (!failures.is_empty() && failures.iter().all(|it| it.cause.is_tls_failure()))
         {
             return with_findings(failure, findings);
         }

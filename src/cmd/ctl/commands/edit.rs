@@ -74,8 +74,10 @@ pub(crate) fn run(args: &EditArgs, context: &mut Context) -> Result<(), Error> {
     let draft = Draft::new(extension, old)?;
     let saved = draft.edit(&editor).and_then(|text| {
         let text = if args.keep_newline { &text } else { without_added_newline(old, &text) };
+        if text == old {
+            return Ok(false);
+        }
         let new = match &object {
-            _ if text == old => Ok(None),
             Some(object) => object.encode(text),
             None => check_text(old, text, args.force).map(|()| Some(text.to_vec())),
         };

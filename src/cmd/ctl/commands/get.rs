@@ -205,9 +205,10 @@ fn read_compat(
     context: &mut Context,
 ) -> Result<bool, Error> {
     let client = session.client_with_deadline(context.deadline());
-    let response = match args.stream {
-        true => session.block_on(stream(&client, &request)).map_err(|error| Error::from(&error))?,
-        false => session.run_logged(Rpc::RANGE, client.range(request))?,
+    let response = if args.stream {
+        session.block_on(stream(&client, &request)).map_err(|error| Error::from(&error))?
+    } else {
+        session.run_logged(Rpc::RANGE, client.range(request))?
     };
     if args.range.count_only && session.output.format != Format::Fields {
         return Err(Error::usage("--count-only is only for `--write-out=fields`"));

@@ -109,7 +109,9 @@ fn read(args: &ImportArgs, path: Option<&OsStr>, session: &Session) -> Result<Ke
     let _progress = Progress::start(session.mode, "reading");
     let file = open(path, args.checksum.verify(Verify::Always))
         .map_err(|error| rejected(path, &error.to_string(), key_file_hint(&error)))?;
-    if let Some(doubts) = file.doubts().filter(|_| !args.force) {
+    if !args.force
+        && let Some(doubts) = file.doubts()
+    {
         return Err(rejected(path, &doubts, "pass --force to import it as it is"));
     }
     if let Some((reason, hint)) = misnamed_map(&file, &name(path)) {

@@ -138,8 +138,9 @@ async fn hold(
         // After a loss, or after `--wait` has elapsed, limit the cleanup too. The lease expires anyway.
         let is_lost = args.stops_on_loss(session.mode)
             && result.as_ref().is_err_and(|error| error.exit(session.mode) == Exit::Conflict);
-        let closed = match is_lost.then(Instant::now).or(by).filter(|by| *by <= Instant::now()) {
-            Some(by) if result.is_err() => {
+        let deadline = if is_lost { Some(Instant::now()) } else { by };
+        let closed = match deadline {
+            Some(by) if result.is_err() && by <= Instant::now() => {
                 timeout_at(by + CLEANUP_GRACE, close).await.unwrap_or(Ok(Ok(())))
             }
             _ => close.await,
@@ -198,9 +199,10 @@ async fn with_lease(
             ("ETCD_LOCK_REV", header.revision.to_string().into()),
         ];
         context.out.flush()?;
-        let ended = match args.stops_on_loss(session.mode) {
-            true => guard::run(command, &variables, lease, &mutex, stop).await?,
-            false => run_watching(command, &variables, lease, session).await,
+        let ended = if args.stops_on_loss(session.mode) {
+            guard::run(command, &variables, lease, &mutex, stop).await?
+        } else {
+            run_watching(command, &variables, lease, session).await
         };
         // Discard earlier signals, which were meant for the command. Yielding lets the runtime
         // deliver a pending one to the old listener.

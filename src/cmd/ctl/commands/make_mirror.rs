@@ -104,14 +104,17 @@ pub(crate) fn run(args: &MirrorArgs, context: &mut Context) -> Result<(), Error>
     // A shared runtime keeps both connections running while either is awaited.
     let runtime = runtime()?;
     // etcdctl connects to the destination before it reads the source's settings.
-    let early = (context.mode == Mode::Native).then(|| context.configure()).transpose()?;
+    let early = if context.mode == Mode::Native { Some(context.configure()?) } else { None };
     if let Some(source) = &early {
         destination.read_only = runtime.block_on(destination_guard(source, &destination))?;
     }
     let destination =
         destination.anonymous(&destination.globals.endpoints, &runtime, "etcd-client")?;
     destination.log_in()?;
-    let source = early.map_or_else(|| context.configure(), Ok)?;
+    let source = match early {
+        Some(source) => source,
+        None => context.configure()?,
+    };
     let source = source.anonymous(&source.globals.endpoints, &runtime, "etcd-client")?;
     source.log_in()?;
     if args.no_dest_prefix && !args.dest_prefix.is_empty() {
@@ -134,7 +137,7 @@ pub(crate) fn run(args: &MirrorArgs, context: &mut Context) -> Result<(), Error>
     }
     let note = |text: &str| write_note(text);
     let mirror = Mirror::new(&source.client, &destination.client, options, &note, &RESUME_REVISION);
-    let _hook = native.then(|| TerminationHook::install(note_resume_revision));
+    let _hook = if native { Some(TerminationHook::install(note_resume_revision)) } else { None };
     source.block_on(async {
         let mut work = std::pin::pin!(mirror.run());
         let mut report = tokio::time::interval_at(
@@ -359,8 +362,10 @@ fn restart_hint(error: &MirrorError, copied: u64) -> Option<String> {
         }
         MirrorError::Read(_) => false,
     };
+    if needs_copy {
+        return Some(COPY_AGAIN.to_owned());
+    }
     match resume_revision() {
-        _ if needs_copy => Some(COPY_AGAIN.to_owned()),
         Some(revision) => Some(format!("to resume, add --rev {revision}")),
         None if copied > 0 => Some(format!("the initial copy is incomplete; {COPY_AGAIN}")),
         None => None,

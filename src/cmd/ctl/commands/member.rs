@@ -300,13 +300,15 @@ fn list(args: &ListArgs, context: &mut Context) -> Result<(), Error> {
     let request =
         MemberListRequest { linearizable: linearizable && !session.behavior.checks_leader };
     let list = async |member: &Client| member.member_list(request).await;
-    let (response, is_unconfirmed) = match linearizable {
-        true => session.run_current_or_local(Rpc::MEMBER_LIST, &client, list)?,
-        false => (session.run_logged(Rpc::MEMBER_LIST, list(&client))?, false),
+    let (response, is_unconfirmed) = if linearizable {
+        session.run_current_or_local(Rpc::MEMBER_LIST, &client, list)?
+    } else {
+        (session.run_logged(Rpc::MEMBER_LIST, list(&client))?, false)
     };
-    let response = match session.behavior.warns && is_proxy_list(&response.members) {
-        true => list_behind_proxy(&session, linearizable).unwrap_or(response),
-        false => response,
+    let response = if session.behavior.warns && is_proxy_list(&response.members) {
+        list_behind_proxy(&session, linearizable).unwrap_or(response)
+    } else {
+        response
     };
     context.show(&session.output, &response)?;
     // Without a quorum, no member can have a list that was changed since.

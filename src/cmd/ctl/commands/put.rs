@@ -97,10 +97,12 @@ impl PutArgs {
                 "put command needs only 1 argument when 'ignore-value' is set",
             ));
         }
-        let value = match self.args.get(1) {
-            _ if self.ignore_value => Vec::new(),
-            Some(value) => value.clone().into_vec(),
-            None => read_value(stdin)?,
+        let value = if self.ignore_value {
+            Vec::new()
+        } else if let Some(value) = self.args.get(1) {
+            value.clone().into_vec()
+        } else {
+            read_value(stdin)?
         };
         Ok(PutRequest {
             key: key.clone().into_vec().into(),

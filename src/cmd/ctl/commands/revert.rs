@@ -129,10 +129,12 @@ fn undo(
     let current = session.source(selector, 0)?.revision();
     let (first, last) = revisions.bounds().unwrap_or_default();
     // The open range of a failed command begins right after the current revision if it wrote nothing.
-    let last = match revisions.is_open() {
-        true if first > current + 1 => first,
-        true => current,
-        false => last,
+    let last = if !revisions.is_open() {
+        last
+    } else if first > current + 1 {
+        first
+    } else {
+        current
     };
     if last > current {
         return Err(Error::new(format!(
@@ -160,10 +162,14 @@ fn undo(
             )));
     }
     let writes = writes.map_err(|error| {
-        let alternative = matches!(error, AnalysisError::Proxy).then(|| {
-            format!("`--rev {before}` works through any proxy, but also undoes the later changes")
-        });
-        session.explain(error.into()).hints(alternative)
+        let is_proxy = matches!(error, AnalysisError::Proxy);
+        let failure = session.explain(error.into());
+        if !is_proxy {
+            return failure;
+        }
+        failure.hint(format_args!(
+            "`--rev {before}` works through any proxy, but also undoes the later changes"
+        ))
     })?;
     if writes.is_empty() {
         return Err(Error::new(format!(
@@ -311,7 +317,9 @@ fn check_key_file(
     if file.doubts().is_some() {
         findings.refuse(needs_force(format_args!("{name} may not be an exact copy of the keys")));
     }
-    if let Some(part) = coverage.emptied().filter(|_| coverage.selected > 0) {
+    if coverage.selected > 0
+        && let Some(part) = coverage.emptied()
+    {
         findings.refuse(needs_force(format_args!(
             "nothing in {name} matches {part}, so the revert would only delete there"
         )));

@@ -149,7 +149,8 @@ fn save(args: &SaveArgs, context: &mut Context) -> Result<(), Error> {
     };
     if to_stdout {
         let stream = async |client: &Client, _: &Log<'_>| {
-            let (out, name) = (&mut context.out, Path::new("stdout"));
+            let out = &mut context.out;
+            let name = Path::new("stdout");
             client.stream_encrypted_snapshot(out, name, compression, recipients, |_| {}).await
         };
         return job.download(stream)?.verdict;
@@ -186,7 +187,9 @@ fn save(args: &SaveArgs, context: &mut Context) -> Result<(), Error> {
             writeln!(context.out, "Server version {}", saved.version)?;
         }
     }
-    if let Some(error) = saved.unsynced.filter(|_| session.behavior.warns) {
+    if session.behavior.warns
+        && let Some(error) = saved.unsynced
+    {
         write_note(format_args!("a power loss may remove the file; cannot sync {error}"));
     }
     verdict
@@ -198,11 +201,7 @@ fn save_to_url(
     compression: Option<Compression>,
     recipients: &Recipients,
 ) -> Result<Download, Error> {
-    let remote = |url: &Path| {
-        RemoteFile::new(url, &environment())?
-            .ok_or_else(|| Error::usage("the URL must name a file, as in s3://BUCKET/backup.db"))
-    };
-    remote(job.path)?;
+    remote_file(job.path)?;
     let directory = std::env::temp_dir();
     let failed = |error| Error::new(format!("cannot buffer the snapshot in TMPDIR: {error}"));
     let mut file = tempfile::tempfile_in(&directory).map_err(failed)?;
@@ -212,8 +211,13 @@ fn save_to_url(
     })?;
     file.rewind().map_err(failed)?;
     let _progress = Progress::start(job.session.mode, "uploading");
-    remote(&saved.path)?.upload(&mut file)?;
+    remote_file(&saved.path)?.upload(&mut file)?;
     Ok(saved)
+}
+
+fn remote_file(url: &Path) -> Result<RemoteFile, Error> {
+    RemoteFile::new(url, &environment())?
+        .ok_or_else(|| Error::usage("the URL must name a file, as in s3://BUCKET/backup.db"))
 }
 
 struct Download {

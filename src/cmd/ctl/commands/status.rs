@@ -67,31 +67,33 @@ pub(crate) struct StatusArgs {
 impl StatusArgs {
     fn validate(&self) -> Result<(), Error> {
         if !self.args.is_empty() {
-            return Err(Error::usage("status takes no arguments").hint(match self.watch {
-                true => "set the delay between refreshes with --interval",
-                false => "choose a cluster with --endpoints, or read files with `ekutl status`",
-            }));
+            let hint = if self.watch {
+                "set the delay between refreshes with --interval"
+            } else {
+                "choose a cluster with --endpoints, or read files with `ekutl status`"
+            };
+            return Err(Error::usage("status takes no arguments").hint(hint));
         }
-        match self.interval {
-            Some(_) if !self.watch => Err(Error::usage("--interval requires --watch")),
-            Some(time) if time.0 <= 0 => {
-                Err(Error::usage("--interval must be a positive duration, such as 5s"))
-            }
-            _ if self.watch && self.settings => {
-                Err(Error::usage("--watch and --settings cannot be used together"))
-            }
-            _ if self.can_stop.is_some() && (self.watch || self.settings) => {
-                Err(Error::usage("--can-stop cannot be used with --watch or --settings"))
-            }
-            _ if self.wait.is_some() && self.can_stop.is_none() => {
-                Err(Error::usage("--wait requires --can-stop")
-                    .hint("to wait for an endpoint, use --wait-for-ready"))
-            }
-            _ if self.wait.is_some_and(|wait| wait.0 < 0) => {
-                Err(Error::usage("--wait cannot be negative"))
-            }
-            _ => Ok(()),
+        if self.interval.is_some() && !self.watch {
+            return Err(Error::usage("--interval requires --watch"));
         }
+        if self.interval.is_some_and(|time| time.0 <= 0) {
+            return Err(Error::usage("--interval must be a positive duration, such as 5s"));
+        }
+        if self.watch && self.settings {
+            return Err(Error::usage("--watch and --settings cannot be used together"));
+        }
+        if self.can_stop.is_some() && (self.watch || self.settings) {
+            return Err(Error::usage("--can-stop cannot be used with --watch or --settings"));
+        }
+        if self.wait.is_some() && self.can_stop.is_none() {
+            return Err(Error::usage("--wait requires --can-stop")
+                .hint("to wait for an endpoint, use --wait-for-ready"));
+        }
+        if self.wait.is_some_and(|wait| wait.0 < 0) {
+            return Err(Error::usage("--wait cannot be negative"));
+        }
+        Ok(())
     }
 }
 
@@ -116,7 +118,11 @@ pub(in crate::cmd::ctl) fn run(args: &StatusArgs, context: &mut Context) -> Resu
         return watch(overview, interval, metrics_urls, &session, context);
     }
     let client = session.client_with_timeout();
-    let settings = args.settings.then(|| session.block_on(Settings::read(&client, &overview)));
+    let settings = if args.settings {
+        Some(session.block_on(Settings::read(&client, &overview)))
+    } else {
+        None
+    };
     print(&Report { overview: &overview, activity: None, settings }, &session, context)?;
     if overview.is_ok() { Ok(()) } else { Err(Error::reported(Exit::Error)) }
 }
@@ -140,7 +146,8 @@ fn watch(
         && context.out.is_terminal()
         && config::variable("TERM").is_none_or(|name| name != "dumb");
     let configured = session.client.endpoints();
-    let (mut latest, mut earlier) = (Ok::<_, Error>(first), None);
+    let mut latest = Ok::<_, Error>(first);
+    let mut earlier = None;
     let mut clear = CLEAR_SCREEN;
     loop {
         if redraws {
@@ -160,10 +167,10 @@ fn watch(
             }
             Err(error) => print_outage(error, session, context)?,
         }
-        match session.output.format {
-            Format::Yaml => writeln!(context.out, "---")?,
-            _ if is_text(session) && !redraws => writeln!(context.out)?,
-            _ => {}
+        if session.output.format == Format::Yaml {
+            writeln!(context.out, "---")?;
+        } else if is_text(session) && !redraws {
+            writeln!(context.out)?;
         }
         context.out.flush()?;
         session.block_on(async { tokio::time::sleep(interval).await });
@@ -194,14 +201,16 @@ fn print(report: &Report<'_>, session: &Session, context: &mut Context) -> io::R
         }
         _ => globals.context.clone(),
     };
-    match is_text(session) {
-        true => report.write_text(&title, &mut context.out),
-        false => print_document(&report.to_json(), session, context),
+    if is_text(session) {
+        report.write_text(&title, &mut context.out)
+    } else {
+        print_document(&report.to_json(), session, context)
     }
 }
 
 fn print_outage(error: &Error, session: &Session, context: &mut Context) -> io::Result<()> {
-    let (time, text) = (Timestamp::now(), &error.diagnostic().text);
+    let time = Timestamp::now();
+    let text = &error.diagnostic().text;
     if !is_text(session) {
         let document = json!({ "time": time.to_rfc3339_micros(), "ok": false, "error": text });
         return print_document(&document, session, context);

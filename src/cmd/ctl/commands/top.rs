@@ -82,7 +82,8 @@ fn show_rates(
     let seconds = seconds?;
     let rate = churn.total.count() as f64 / seconds;
     let mut result = json!(churn);
-    (result["seconds"], result["writes_per_second"]) = (seconds.into(), rate.into());
+    result["seconds"] = seconds.into();
+    result["writes_per_second"] = rate.into();
     Ok(format.write(&result, &mut context.out, |_, out| {
         writeln!(out, "Rate:     {rate:.1} writes/s over {seconds:.1}s")?;
         tables::write_churn(&churn, Some(seconds), out)

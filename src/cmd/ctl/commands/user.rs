@@ -172,10 +172,10 @@ fn check_password(
     if_empty: &str,
     context: &Context,
 ) -> Result<(), Error> {
-    let Some(flaw) = check(password.as_bytes(), origin).err().filter(|_| context.behavior.warns)
-    else {
+    if !context.behavior.warns {
         return Ok(());
-    };
+    }
+    let Err(flaw) = check(password.as_bytes(), origin) else { return Ok(()) };
     let hint = match flaw {
         Flaw::Empty => if_empty,
         Flaw::Variable => {
@@ -278,17 +278,18 @@ fn get(args: &UserGetArgs, context: &mut Context) -> Result<(), Error> {
 
 /// Reads a role, and returns it with the fields of `ekutl auth show`.
 fn role_json(name: &str, session: &Session) -> Result<Value, Error> {
-    let permission = |grant: &Permission| {
-        Value::from_iter([
-            member("type", grant.perm_type().as_str_name().as_bytes()),
-            member("key", &grant.key),
-            member("range_end", &grant.range_end),
-        ])
-    };
     // The role root allows everything, and a user can hold it although it was never added.
     let grants = if name == "root" { Vec::new() } else { role::read(name, session)?.perm };
-    let permissions = Value::from_iter(grants.iter().map(permission));
+    let permissions = Value::from_iter(grants.iter().map(permission_json));
     Ok(json!({ "name": name, "permissions": permissions }))
+}
+
+fn permission_json(grant: &Permission) -> Value {
+    Value::from_iter([
+        member("type", grant.perm_type().as_str_name().as_bytes()),
+        member("key", &grant.key),
+        member("range_end", &grant.range_end),
+    ])
 }
 
 fn list(args: &UserArgs, context: &mut Context) -> Result<(), Error> {

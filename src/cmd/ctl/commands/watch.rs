@@ -425,24 +425,26 @@ fn interactive(args: &WatchArgs, named: &Named, context: &mut Context) -> Result
 /// Reads lines of up to `limit` bytes from stdin on another thread, because reads can block.
 fn lines(limit: u64) -> Result<mpsc::Receiver<io::Result<Vec<u8>>>, Error> {
     let (sender, lines) = mpsc::channel(1);
-    let read = move || {
-        let mut stdin = io::BufReader::new(Bounded::new(io::stdin(), limit));
-        loop {
-            let mut line = Vec::new();
-            stdin.get_mut().restart();
-            let read = stdin.read_until(b'\n', &mut line);
-            let is_last = line.pop_if(|end| *end == b'\n').is_none();
-            if is_last && read.is_ok() {
-                return;
-            }
-            if sender.blocking_send(read.map(|_| line)).is_err() || is_last {
-                return;
-            }
-        }
-    };
-    let thread = std::thread::Builder::new().spawn(read);
+    let thread = std::thread::Builder::new().spawn(move || send_lines(limit, &sender));
     thread.map_err(|error| Error::new(format!("cannot start a thread to read stdin: {error}")))?;
     Ok(lines)
+}
+
+/// Sends each complete line of stdin. It stops after an error, or when the receiver is gone.
+fn send_lines(limit: u64, sender: &mpsc::Sender<io::Result<Vec<u8>>>) {
+    let mut stdin = io::BufReader::new(Bounded::new(io::stdin(), limit));
+    loop {
+        let mut line = Vec::new();
+        stdin.get_mut().restart();
+        let read = stdin.read_until(b'\n', &mut line);
+        let is_last = line.pop_if(|end| *end == b'\n').is_none();
+        if is_last && read.is_ok() {
+            return;
+        }
+        if sender.blocking_send(read.map(|_| line)).is_err() || is_last {
+            return;
+        }
+    }
 }
 
 /// Runs one interactive command, or reports why it is invalid.

@@ -22,11 +22,15 @@ pub(in super::super) struct Turns {
 impl Turns {
     /// Allows `total` requests, at up to `rate` per second. A rate of 0 is unlimited.
     pub(in super::super) fn new(total: u64, rate: u64) -> Self {
+        let interval = if rate == 0 {
+            None
+        } else {
+            Some(Duration::from_secs(1) / u32::try_from(rate).unwrap_or(u32::MAX))
+        };
         Self {
             total,
             given: Cell::new(0),
-            interval: (rate > 0)
-                .then(|| Duration::from_secs(1) / u32::try_from(rate).unwrap_or(u32::MAX)),
+            interval,
             free: Cell::new(Instant::now()),
             until: None,
             stopped: Cell::new(false),

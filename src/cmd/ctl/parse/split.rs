@@ -117,7 +117,8 @@ pub(crate) fn unquote(quoted: &[u8]) -> Option<Vec<u8>> {
     let (quote, rest) = quoted.split_first()?;
     let text = decode_lossy(rest.strip_suffix(&[*quote])?);
     match quote {
-        b'`' => (!text.contains('`')).then(|| text.replace('\r', "").into_bytes()),
+        b'`' if text.contains('`') => None,
+        b'`' => Some(text.replace('\r', "").into_bytes()),
         b'"' => escapes(&text),
         _ => None,
     }
@@ -136,13 +137,6 @@ fn decode_lossy(bytes: &[u8]) -> String {
 fn escapes(text: &str) -> Option<Vec<u8>> {
     let mut bytes = Vec::with_capacity(text.len());
     let mut rest = text;
-    let digits = |rest: &str, count: usize, base: u32| -> Option<u32> {
-        let digits = rest.get(..count)?;
-        if !digits.bytes().all(|digit| char::from(digit).is_digit(base)) {
-            return None;
-        }
-        u32::from_str_radix(digits, base).ok()
-    };
     while let Some(character) = rest.chars().next() {
         rest = &rest[character.len_utf8()..];
         match character {
@@ -181,6 +175,15 @@ fn escapes(text: &str) -> Option<Vec<u8>> {
         }
     }
     Some(bytes)
+}
+
+/// Parses the first `count` bytes of `rest`, which must all be digits of `base`.
+fn digits(rest: &str, count: usize, base: u32) -> Option<u32> {
+    let digits = rest.get(..count)?;
+    if !digits.bytes().all(|digit| char::from(digit).is_digit(base)) {
+        return None;
+    }
+    u32::from_str_radix(digits, base).ok()
 }
 
 #[cfg(test)]

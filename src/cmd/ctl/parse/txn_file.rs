@@ -121,7 +121,7 @@ pub(crate) fn parse(text: &str) -> Result<(TxnRequest, Vec<String>), String> {
     let is_json = serde_json::from_str::<IgnoredAny>(text).is_ok();
     let is_mistake = |Entry { name, value }: &&Entry| {
         let is_list = matches!(&name[..], b"compare" | b"success" | b"failure");
-        value.is_blank() || is_list || !is_json && matches!(&name[..], b"op" | b"value")
+        value.is_blank() || is_list || (!is_json && matches!(&name[..], b"op" | b"value"))
     };
     if let Some(field) = empty_fields.iter().find(is_mistake) {
         // In `{value: a,b}`, the empty field `b` is the rest of a value.
@@ -198,21 +198,24 @@ impl Txn {
         if depth > MAX_NESTING {
             return Err(format!("transactions are nested more than {MAX_NESTING} deep"));
         }
-        let ops = |ops: Vec<Op>, name: &str| {
-            let each = |(at, op): (usize, Op)| {
-                op.request(depth).map_err(|error| format!("{name}[{at}]: {error}"))
-            };
-            ops.into_iter().enumerate().map(each).collect::<Result<Vec<_>, _>>()
-        };
         let compare = self.compare.into_iter().enumerate().map(|(at, comparison)| {
             comparison.request().map_err(|error| format!("compare[{at}]: {error}"))
         });
         Ok(TxnRequest {
             compare: compare.collect::<Result<_, _>>()?,
-            success: ops(self.success, "success")?,
-            failure: ops(self.failure, "failure")?,
+            success: requests(self.success, "success", depth)?,
+            failure: requests(self.failure, "failure", depth)?,
         })
     }
+}
+
+/// Converts the operations of the list `name`. An error says which of them is invalid.
+fn requests(ops: Vec<Op>, name: &str, depth: usize) -> Result<Vec<RequestOp>, String> {
+    let mut requests = Vec::new();
+    for (at, op) in ops.into_iter().enumerate() {
+        requests.push(op.request(depth).map_err(|error| format!("{name}[{at}]: {error}"))?);
+    }
+    Ok(requests)
 }
 
 impl Comparison {

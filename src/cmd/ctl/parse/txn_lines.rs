@@ -155,7 +155,8 @@ impl<R: Read> TxnReader<R> {
         &mut self,
         parse: impl Fn(&mut Self, usize, &[u8]) -> Result<T, Error>,
     ) -> Result<Vec<T>, Error> {
-        let (mut items, mut unparsed) = (Vec::new(), Vec::new());
+        let mut items = Vec::new();
+        let mut unparsed = Vec::new();
         loop {
             let line = self.next_line()?;
             let is_end = line.is_none();
@@ -179,7 +180,9 @@ impl<R: Read> TxnReader<R> {
     fn next_line(&mut self) -> Result<Option<Vec<u8>>, Error> {
         let mut line = Vec::new();
         self.input.read_until(b'\n', &mut line).map_err(|error| invalid(error.to_string()))?;
-        self.line_number += usize::from(!line.is_empty());
+        if !line.is_empty() {
+            self.line_number += 1;
+        }
         if self.line_number as u64 > self.max_lines {
             let hint = "each 64 bytes of --max-request-bytes allow one line, so raise that flag";
             return Err(invalid(format!("the input exceeds {} lines", self.max_lines)).hint(hint));

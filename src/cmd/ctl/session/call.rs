@@ -60,9 +60,10 @@ impl Session {
     /// Returns the client for commands that have no timeout in etcdctl. Native mode applies
     /// `--command-timeout` to them.
     pub(crate) fn client_with_timeout(&self) -> Client {
-        match self.behavior.limits_every_call {
-            true => self.client.within(self.timeout()).while_receiving(self.timeout()),
-            false => self.client.clone(),
+        if self.behavior.limits_every_call {
+            self.client.within(self.timeout()).while_receiving(self.timeout())
+        } else {
+            self.client.clone()
         }
     }
 
@@ -270,10 +271,14 @@ impl Session {
             ));
         }
         let failures = error.failures();
-        failures.iter().find(|it| it.cause.is_bad_client_certificate())?;
+        if !failures.iter().any(|failure| failure.cause.is_bad_client_certificate()) {
+            return None;
+        }
         let now = Timestamp::now().unix_seconds();
-        (read()?.not_after < now)
-            .then(|| format!("the client certificate {} has expired; renew it", path.display()))
+        if read()?.not_after >= now {
+            return None;
+        }
+        Some(format!("the client certificate {} has expired; renew it", path.display()))
     }
 
     /// In native mode, warns if a command that acts on one member went through a gRPC proxy.
@@ -309,10 +314,12 @@ impl Session {
                     .endpoints()
                     .into_iter()
                     .find(|endpoint| !at_once && self.client.peer(endpoint).is_some());
-                let text = match failures.first() {
-                    _ if at_once || asked.is_some() => "context deadline exceeded".to_owned(),
-                    None => NEVER_READY.to_owned(),
-                    Some(failure) => balancer_text(&failure.endpoint, &failure.cause),
+                let text = if at_once || asked.is_some() {
+                    "context deadline exceeded".to_owned()
+                } else if let Some(failure) = failures.first() {
+                    balancer_text(&failure.endpoint, &failure.cause)
+                } else {
+                    NEVER_READY.to_owned()
                 };
                 (asked, format!("rpc error: code = DeadlineExceeded desc = {text}"))
             }

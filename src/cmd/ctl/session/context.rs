@@ -271,9 +271,10 @@ impl Context {
 
     /// Merges the variables and the saved context into the flags, and reads the password.
     fn resolve(&mut self, known: &[&str]) -> Result<Connection, Error> {
-        let variables = match self.reads_variables {
-            true => Variables::read(&self.inherited, known),
-            false => Variables::default(),
+        let variables = if self.reads_variables {
+            Variables::read(&self.inherited, known)
+        } else {
+            Variables::default()
         };
         for issue in &variables.issues {
             self.report_variable(issue)?;
@@ -498,20 +499,27 @@ fn debug_lines(inherited: &Inherited, known: &[&str], hides_secrets: bool) -> St
         inherited.values().map(|(name, value)| (name.to_uppercase().replace('-', "_"), value));
     let mut values: Vec<(String, String)> = flags.chain(known).collect();
     values.sort();
-    let line = |(name, value): (String, String)| {
-        let value = match (&*name, value.split_once(':')) {
-            _ if !hides_secrets || value.is_empty() => value,
-            ("PASSWORD" | "AUTH_JWT_TOKEN", _) => "***".to_owned(),
-            ("USER", Some((user, _))) => format!("{user}:***"),
-            ("ENDPOINTS", _) => {
-                let list = value.strip_prefix('[').and_then(|it| it.strip_suffix(']'));
-                format!("[{}]", Url::join(&Url::list(list.unwrap_or(&value)), ","))
-            }
-            _ => value,
-        };
-        format!("{PREFIX}_{name}={value}\n")
-    };
-    values.into_iter().map(line).collect()
+    let mut lines = String::new();
+    for (name, mut value) in values {
+        if hides_secrets && !value.is_empty() {
+            value = without_secret(&name, value);
+        }
+        lines.push_str(&format!("{PREFIX}_{name}={value}\n"));
+    }
+    lines
+}
+
+/// Hides the password or the token in the value of the variable `name`, which has no prefix.
+fn without_secret(name: &str, value: String) -> String {
+    match (name, value.split_once(':')) {
+        ("PASSWORD" | "AUTH_JWT_TOKEN", _) => "***".to_owned(),
+        ("USER", Some((user, _))) => format!("{user}:***"),
+        ("ENDPOINTS", _) => {
+            let list = value.strip_prefix('[').and_then(|rest| rest.strip_suffix(']'));
+            format!("[{}]", Url::join(&Url::list(list.unwrap_or(&value)), ","))
+        }
+        _ => value,
+    }
 }
 
 #[cfg(test)]

@@ -70,10 +70,10 @@ async fn problem(member: &Client, endpoint: &str) -> Result<Option<String>, Erro
         Some(leader) => leader != 0,
         None => !member.is_leaderless().await,
     };
-    Ok(match has_leader {
-        true => member.stray_reason(endpoint, view.cluster_id),
-        false => Some(format!("{endpoint}: it has no leader")),
-    })
+    if !has_leader {
+        return Ok(Some(format!("{endpoint}: it has no leader")));
+    }
+    Ok(member.stray_reason(endpoint, view.cluster_id))
 }
 
 /// The minimum time that a member gets to report whether it has a leader.

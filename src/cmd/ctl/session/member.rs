@@ -118,7 +118,8 @@ impl Setup {
             let member = select(&topology.members, name.trim()).map_err(|error| {
                 Error::usage(error).map_text(|text| format!("--member: {text}"))
             })?;
-            let (client, topology) = (&client, &topology);
+            let client = &client;
+            let topology = &topology;
             endpoints.push(async move {
                 let location = topology.locate(client, member).await;
                 match &location.status {

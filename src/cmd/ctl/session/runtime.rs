@@ -58,7 +58,8 @@ mod tests {
 
     #[test]
     fn drop_does_not_wait_for_blocking_tasks() {
-        let ((start, started), (release, released)) = (channel(), channel());
+        let (start, started) = channel();
+        let (release, released) = channel();
         let runtime = super::runtime().unwrap();
         runtime.spawn_blocking(move || {
             start.send(()).unwrap();

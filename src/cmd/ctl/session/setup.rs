@@ -67,22 +67,28 @@ impl Setup {
             flags.push(format!("--endpoints={}", self.configured_endpoints.join(",")));
         }
         if let Some(Workload::Pod(pod)) = self.routes.target().map(|it| &it.workload)
-            && let Some(context) =
-                pod.context.as_ref().filter(|_| self.globals.kube_context.is_none() && !has_context)
+            && let Some(context) = &pod.context
+            && self.globals.kube_context.is_none()
+            && !has_context
         {
             flags.push(format!("--kube-context={}", shell::quote(context)));
         }
         for given in &self.inherited.given {
             let name = given.name.as_str();
             let flag = Flag::named(name);
-            let selects_cluster = flag.is_some_and(|flag| match has_context {
-                true => flag == Flag::Context,
-                false => Flag::SELECTORS.contains(&flag) || flag == Flag::DiscoverySrvName,
-            });
+            let selects_cluster = if has_context {
+                flag == Some(Flag::Context)
+            } else {
+                flag.is_some_and(|flag| {
+                    Flag::SELECTORS.contains(&flag) || flag == Flag::DiscoverySrvName
+                })
+            };
+            if !selects_cluster && !typed.is_given(name) {
+                continue;
+            }
             let values: Vec<_> = given.values.iter().map(|it| it.to_string_lossy()).collect();
             let value = values.join(",");
             let value = match flag {
-                _ if !selects_cluster && !typed.is_given(name) => continue,
                 None if ["write-out", "hex", "color", "debug"].contains(&name) => continue,
                 Some(Flag::Password | Flag::AuthJwtToken) => continue,
                 // A pipe is gone when the printed command runs, which then prompts for the password.
@@ -126,9 +132,10 @@ impl Setup {
         }
         let client = self.new_client(config)?;
         // `--cluster` and `--member` take their endpoints from the member list.
-        let sources = match endpoints.iter().any(|it| self.configured_endpoints.contains(it)) {
-            true => self.sources.clone(),
-            false => self.sources.clone().without(Setting::Endpoints),
+        let sources = if endpoints.iter().any(|it| self.configured_endpoints.contains(it)) {
+            self.sources.clone()
+        } else {
+            self.sources.clone().without(Setting::Endpoints)
         };
         Ok(Session {
             sources,
@@ -209,24 +216,34 @@ impl Setup {
         // The login is the first request, so it is the one that waits for the server, and for
         // `docker` or `kubectl` to show who answers.
         let is_routed = self.routes.target().is_some() && !self.inherited.has(Flag::DialTimeout);
-        let login = match globals.wait_for_ready || is_routed {
-            true => dial.max(globals.command_timeout.wait()),
-            false => dial,
+        let login = if globals.wait_for_ready || is_routed {
+            dial.max(globals.command_timeout.wait())
+        } else {
+            dial
         };
         let required = self.requires_tls(endpoints);
         let secured = |url: &String| {
-            upgrade_to_https(url).filter(|_| required).unwrap_or_else(|| url.clone())
+            if required && let Some(upgraded) = upgrade_to_https(url) {
+                upgraded
+            } else {
+                url.clone()
+            }
+        };
+        // As in clientv3, a keepalive time of zero disables pings.
+        let keepalive = if globals.keepalive_time.wait().is_zero() {
+            None
+        } else {
+            Some(Keepalive {
+                interval: globals.keepalive_time.wait(),
+                timeout: globals.keepalive_timeout.wait(),
+                ..Keepalive::default()
+            })
         };
         Ok(Config {
             endpoints: endpoints.iter().map(secured).collect(),
             tls: Tls { required: self.tls.required || required, ..self.tls.clone() },
             identity: self.identity.clone(),
-            // As in clientv3, a keepalive time of zero disables pings.
-            keepalive: (!globals.keepalive_time.wait().is_zero()).then(|| Keepalive {
-                interval: globals.keepalive_time.wait(),
-                timeout: globals.keepalive_timeout.wait(),
-                ..Keepalive::default()
-            }),
+            keepalive,
             connect_timeout: match self.mode {
                 Mode::Native if self.inherited.has(Flag::DialTimeout) && !dial.is_zero() => dial,
                 _ => connect.max(dial),
@@ -258,17 +275,7 @@ impl Setup {
                 text(cert)
             )));
         }
-        let read = |path: &PathBuf| {
-            PemFile::read(path).map_err(|error| {
-                let tls::Error::Io { source, .. } = &error else {
-                    return Error::usage(error.to_string());
-                };
-                let call =
-                    if source.kind() == io::ErrorKind::IsADirectory { "read" } else { "open" };
-                Error::usage(format!("{call} {}: {}", path.display(), go_error(source)))
-            })
-        };
-        let files = [cert, key].map(|path| path.as_ref().map(read).transpose());
+        let files = [cert, key].map(|path| path.as_deref().map(read_pem).transpose());
         for (file, what) in files.into_iter().zip(["certificate", "key"]) {
             if file?.is_some_and(|file| !file.has_blocks()) {
                 return Err(Error::usage(format!(
@@ -276,13 +283,27 @@ impl Setup {
                 )));
             }
         }
-        ca.as_ref().map(read).transpose().map(|_| ())
+        if let Some(ca) = ca {
+            read_pem(ca)?;
+        }
+        Ok(())
     }
 }
 
 fn upgrade_to_https(endpoint: &str) -> Option<String> {
     let (scheme, rest) = endpoint.trim().split_once("://")?;
     scheme.eq_ignore_ascii_case("http").then(|| format!("https://{rest}"))
+}
+
+/// Reads a PEM file. An I/O error has Go's wording.
+fn read_pem(path: &Path) -> Result<PemFile, Error> {
+    PemFile::read(path).map_err(|error| {
+        let tls::Error::Io { source, .. } = &error else {
+            return Error::usage(error.to_string());
+        };
+        let call = if source.kind() == io::ErrorKind::IsADirectory { "read" } else { "open" };
+        Error::usage(format!("{call} {}: {}", path.display(), go_error(source)))
+    })
 }
 
 fn creation_error(error: &client::Error) -> Error {

@@ -15,7 +15,7 @@ use crate::cmd::rpc_error::needs_leader;
 use crate::cmd::workload::{report_choice, runner};
 use crate::cmd::{Error, Exit, Mode};
 use crate::deployment::server_config::Flag as ServerFlag;
-use crate::deployment::{self, PATIENCE, Root, Settings};
+use crate::deployment::{self, PATIENCE, Root};
 
 /// The members that a command needs. Each Pod costs one kubectl process.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -87,7 +87,7 @@ impl Setup {
         let workload = selector.find(origin, pins, runner).map_err(|it| self.lookup_error(it))?;
         report_choice(&workload);
         self.add_services([deployment::target_service(workload)]);
-        if reach == Reach::Named || reach == Reach::Any && self.named_member_serves()? {
+        if reach == Reach::Named || (reach == Reach::Any && self.named_member_serves()?) {
             return Ok(());
         }
         self.add_peers(reach)
@@ -107,18 +107,18 @@ impl Setup {
 
     /// Opens the routes of a command with [`Reach::Named`].
     pub(super) fn open_targets(&mut self, cluster: bool) -> Result<(), Error> {
-        match self.globals.member.is_empty() {
-            true if cluster => self.add_peers(Reach::All),
-            true => self.open_routes(),
-            false => Ok(()),
+        if !self.globals.member.is_empty() {
+            return Ok(());
         }
+        if cluster { self.add_peers(Reach::All) } else { self.open_routes() }
     }
 
     /// Also makes the endpoints those of the routes.
     pub(super) fn add_services(&mut self, services: impl IntoIterator<Item = Service>) {
-        let unconfirmed = match self.needs_proof {
-            true => Unconfirmed::Refuse,
-            false => Unconfirmed::Warn(|text| warn(text)),
+        let unconfirmed = if self.needs_proof {
+            Unconfirmed::Refuse
+        } else {
+            Unconfirmed::Warn(|text| warn(text))
         };
         services.into_iter().for_each(|service| self.routes.add(service, unconfirmed));
         self.globals.endpoints = self.routes.services().map(Service::endpoint).collect();
@@ -149,32 +149,36 @@ impl Session {
         let failures = error.failures();
         let failure = failures.iter().min_by_key(|it| !it.cause.is_tls_failure())?;
         let service = self.client.service_at(&failure.endpoint)?;
-        let (workload, tls) = (&service.workload, &self.client.config().tls);
+        let workload = &service.workload;
+        let tls = &self.client.config().tls;
         let lacks_certificate = service.requires_client_certificate && tls.cert.is_none();
+        let flags = workload.quoted_flags();
         Some(match &failure.cause {
-            Cause::OtherMember(_) => {
-                format!(
-                    "if you know an address that leads to {workload}, pass that with --endpoints"
-                )
-            }
+            Cause::OtherMember(_) => format!(
+                "if you know an address that leads to {workload}, pass that with --endpoints"
+            ),
             Cause::UnknownAuthority | Cause::SpeaksTls if lacks_certificate => format!(
                 "{workload} requires TLS and a client certificate; pass --cacert, --cert and --key"
             ),
             Cause::SpeaksTls => format!("{workload} requires TLS; pass its CA with --cacert FILE"),
             Cause::SpeaksPlaintext => format!("{workload} does not use TLS; remove the TLS flags"),
             Cause::WrongName { .. } => "pass one of these names with --tls-server-name".to_owned(),
-            cause if !cause.is_tls_failure() && matches!(error, client::Error::Unreachable(_)) => {
-                format!("`ekutl doctor {}` checks whether etcd runs", workload.quoted_flags())
+            cause => {
+                if !cause.is_tls_failure() && matches!(error, client::Error::Unreachable(_)) {
+                    format!("`ekutl doctor {flags}` checks whether etcd runs")
+                } else if needs_leader(error) {
+                    format!(
+                        "run `ekctl doctor {flags}`, or read possibly stale data with `get \
+                         --consistency s`"
+                    )
+                } else if matches!(cause, Cause::Silent(_)) {
+                    format!(
+                        "etcd answers only after it has joined a quorum; run `ekutl doctor {flags}`"
+                    )
+                } else {
+                    return None;
+                }
             }
-            _ if needs_leader(error) => format!(
-                "run `ekctl doctor {}`, or read possibly stale data with `get --consistency s`",
-                workload.quoted_flags()
-            ),
-            Cause::Silent(_) => format!(
-                "etcd answers only after it has joined a quorum; run `ekutl doctor {}`",
-                workload.quoted_flags()
-            ),
-            _ => return None,
         })
     }
 
@@ -185,11 +189,13 @@ impl Session {
         if !self.behavior.uses_saved_settings || !self.globals.context.is_empty() {
             return None;
         }
-        let has_files = |it: &Settings| deployment::tls_flags(it).is_some();
         let command = "`sudo ekctl context import";
         if let Some(Service { workload, .. }) = self.client.service_at(&failure.endpoint) {
             let is_local = matches!(workload, Workload::Container(_));
-            deployment::load_workload(workload).ok().filter(|it| is_local && has_files(it))?;
+            let settings = deployment::load_workload(workload).ok()?;
+            if !is_local || deployment::tls_flags(&settings).is_none() {
+                return None;
+            }
             return Some(format!(
                 "{command} {} --use` saves its certificates; then leave out --container",
                 workload.quoted_flags()
@@ -201,17 +207,20 @@ impl Session {
             url.port() == used.port() && (url.name == used.name || is_loopback(&used.name))
         };
         let is_own = match deployment::discover(&Root::default()) {
-            Ok(it) => {
-                it.is_set(ServerFlag::CertFile)
-                    && it.urls(ServerFlag::AdvertiseClientUrls).iter().any(is_used)
+            Ok(settings) => {
+                settings.is_set(ServerFlag::CertFile)
+                    && settings.urls(ServerFlag::AdvertiseClientUrls).iter().any(is_used)
             }
             Err(error) => {
                 matches!(error, deployment::Error::Unreadable { .. }) && is_loopback(&used.name)
             }
         };
-        is_own.then(|| {
-            format!("{command} --use` saves the endpoint and the certificates of this node's etcd")
-        })
+        if !is_own {
+            return None;
+        }
+        Some(format!(
+            "{command} --use` saves the endpoint and the certificates of this node's etcd"
+        ))
     }
 
     /// Returns whether nothing listens at the default endpoint, or no endpoint's name resolves.

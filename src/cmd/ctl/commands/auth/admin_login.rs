@@ -37,7 +37,8 @@ pub(super) async fn predict(session: &Session) -> Result<Option<AdminLogin>, Err
         }
         _ => return Ok(None),
     }
-    let (file, reader) = (Seed::default(), PasswordReader::new(Path::new(""), None));
+    let file = Seed::default();
+    let reader = PasswordReader::new(Path::new(""), None);
     let changes = [Change::GrantRole { user: ROOT, role: ROOT }];
     let login = find_admin_login(&file, &changes, &reader, &client);
     match tokio::time::timeout(session.timeout(), login).await {

@@ -81,7 +81,8 @@ fn apply(args: &ApplyArgs, path: Option<&OsStr>, context: &mut Context) -> Resul
     let unwanted_passwords = check_no_password(args, name, &file, &cluster, &session)?;
     let rejected_passwords = check_passwords(args, name, &file, &cluster, &session)?;
     let needs_login = changes.contains(&Change::EnableAuth) && !args.exit_code;
-    let login = needs_login.then(|| check_login(name, &file, &changes, &session)).transpose()?;
+    let login =
+        if needs_login { Some(check_login(name, &file, &changes, &session)?) } else { None };
     note_ignored_input(&file);
     note_auth_state(&file, &cluster, &changes, &context.program());
 
@@ -94,7 +95,9 @@ fn apply(args: &ApplyArgs, path: Option<&OsStr>, context: &mut Context) -> Resul
         is_listed: false,
     };
     let mut result = Ok(());
-    if let Some(first) = changes.first().filter(|_| !args.dry_run) {
+    if !args.dry_run
+        && let Some(first) = changes.first()
+    {
         session.client.check_writable(first.method()).map_err(|error| session.advise(&error))?;
         if !args.yes && can_ask(path.is_none()) {
             ask(name, &changes, &session)?;
@@ -105,7 +108,9 @@ fn apply(args: &ApplyArgs, path: Option<&OsStr>, context: &mut Context) -> Resul
             .map_err(|error| unfinished(error, &changes, applied));
         report.changes = &changes[..applied];
         report.complete = result.is_ok();
-        if let Some(login) = login.filter(|_| report.complete) {
+        if report.complete
+            && let Some(login) = login
+        {
             result = admin_login::confirm(login, &session).map_err(Error::from);
         }
     }

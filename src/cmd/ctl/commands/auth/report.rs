@@ -49,8 +49,10 @@ impl Report<'_> {
         if !self.is_listed {
             self.changes.iter().try_for_each(|change| writeln!(out, "{}", describe(change)))?;
         }
+        if !self.complete {
+            return Ok(());
+        }
         match self.changes.len() as u64 {
-            _ if !self.complete => Ok(()),
             0 if self.unwanted_passwords > 0 => {
                 let passwords = count(self.unwanted_passwords as u64, "unwanted password");
                 writeln!(out, "Cannot remove {passwords}")
@@ -94,29 +96,17 @@ pub(super) fn describe(change: &Change<'_>) -> String {
 }
 
 fn to_json(change: &Change<'_>) -> Value {
-    let of_role = |change: &str, role: &str, permission: &Permission, temporary: bool| {
-        let (key_field, key) = member("key", &permission.key);
-        let (end_field, end) = member("range_end", &permission.range_end);
-        json!({
-            "change": change,
-            "role": role,
-            "access": access(permission),
-            key_field: key,
-            end_field: end,
-            "temporary": temporary,
-        })
-    };
     match change {
         Change::AddRole { role } => json!({"change": "add_role", "role": role}),
         Change::DeleteRole { role } => json!({"change": "delete_role", "role": role}),
         Change::GrantPermission { role, permission, temporary } => {
-            of_role("grant_permission", role, permission, *temporary)
+            permission_change_json("grant_permission", role, permission, *temporary)
         }
         Change::UpdatePermission { role, permission } => {
-            of_role("update_permission", role, permission, false)
+            permission_change_json("update_permission", role, permission, false)
         }
         Change::RevokePermission { role, permission, temporary } => {
-            of_role("revoke_permission", role, permission, *temporary)
+            permission_change_json("revoke_permission", role, permission, *temporary)
         }
         Change::AddUser { user } => json!({"change": "add_user", "user": user}),
         Change::DeleteUser { user } => json!({"change": "delete_user", "user": user}),
@@ -129,6 +119,24 @@ fn to_json(change: &Change<'_>) -> Value {
         }
         Change::EnableAuth => json!({"change": "enable_auth"}),
     }
+}
+
+fn permission_change_json(
+    change: &str,
+    role: &str,
+    permission: &Permission,
+    temporary: bool,
+) -> Value {
+    let (key_field, key) = member("key", &permission.key);
+    let (end_field, end) = member("range_end", &permission.range_end);
+    json!({
+        "change": change,
+        "role": role,
+        "access": access(permission),
+        key_field: key,
+        end_field: end,
+        "temporary": temporary,
+    })
 }
 
 fn access(permission: &Permission) -> String {

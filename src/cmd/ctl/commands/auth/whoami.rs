@@ -18,13 +18,16 @@ pub(super) fn run(context: &mut Context) -> Result<(), Error> {
     let session = context.connect()?;
     let client = session.client_with_timeout();
     let caller = session.run(Caller::read(&client))?;
-    let login = match &client.config().identity {
-        _ if !caller.auth_enabled => "none",
-        Identity::Token(_) => "token",
-        Identity::Password { user, password } if !user.is_empty() && !password.is_empty() => {
-            "password"
+    let login = if caller.auth_enabled {
+        match &client.config().identity {
+            Identity::Token(_) => "token",
+            Identity::Password { user, password } if !user.is_empty() && !password.is_empty() => {
+                "password"
+            }
+            _ => "certificate",
         }
-        _ => "certificate",
+    } else {
+        "none"
     };
     let roles = caller.roles.as_ref().map(|roles| {
         Value::from_iter(roles.iter().map(|(name, granted)| (name, permissions_json(granted))))

@@ -2,6 +2,8 @@
 
 use std::convert::Infallible;
 use std::future::pending;
+use std::io;
+use std::net::SocketAddr;
 use std::time::Duration;
 
 use futures_util::future::join_all;
@@ -10,7 +12,7 @@ use http::{Method, Request, Response, StatusCode, Uri, header};
 use hyper::server::conn::http1;
 use hyper::service::service_fn;
 use hyper_util::rt::TokioIo;
-use tokio::net::TcpListener;
+use tokio::net::{TcpListener, TcpStream};
 use tokio::time::{sleep, timeout};
 
 use super::metrics;
@@ -68,33 +70,35 @@ async fn feed_watchdog(recorder: &Recorder) {
 
 async fn serve(recorder: &Recorder, listener: &TcpListener) {
     let connections = stream::repeat(()).then(|()| listener.accept());
-    let handle = async |accepted: std::io::Result<_>| {
-        let Ok((socket, _)) = accepted else { return sleep(ACCEPT_RETRY_DELAY).await };
-        let service =
-            service_fn(|request| async move { Ok::<_, Infallible>(respond(recorder, &request)) });
-        let mut server = http1::Builder::new();
-        let connection = server.keep_alive(false).serve_connection(TokioIo::new(socket), service);
-        // A client that fails affects only itself.
-        let _ = timeout(REQUEST_TIMEOUT, connection).await;
-    };
-    connections.for_each_concurrent(MAX_CONNECTIONS, handle).await;
+    connections.for_each_concurrent(MAX_CONNECTIONS, |accepted| handle(recorder, accepted)).await;
+}
+
+async fn handle(recorder: &Recorder, accepted: io::Result<(TcpStream, SocketAddr)>) {
+    let Ok((socket, _)) = accepted else { return sleep(ACCEPT_RETRY_DELAY).await };
+    let service =
+        service_fn(|request| async move { Ok::<_, Infallible>(respond(recorder, &request)) });
+    let mut server = http1::Builder::new();
+    let connection = server.keep_alive(false).serve_connection(TokioIo::new(socket), service);
+    // A client that fails affects only itself.
+    let _ = timeout(REQUEST_TIMEOUT, connection).await;
 }
 
 fn respond<B>(recorder: &Recorder, request: &Request<B>) -> Response<String> {
     const TEXT: &str = "text/plain; version=0.0.4; charset=utf-8";
     let report = recorder.report();
     let verdict = |is_ok| if is_ok { StatusCode::OK } else { StatusCode::SERVICE_UNAVAILABLE };
-    let (status, kind, body) = match request.uri().path() {
-        _ if ![Method::GET, Method::HEAD].contains(request.method()) => {
-            (StatusCode::METHOD_NOT_ALLOWED, TEXT, "use GET\n".to_owned())
+    let (status, kind, body) = if [Method::GET, Method::HEAD].contains(request.method()) {
+        match request.uri().path() {
+            "/metrics" => (StatusCode::OK, TEXT, metrics::render(&report)),
+            "/health" => (verdict(report.problems.is_empty()), "application/json", health(&report)),
+            "/livez" => {
+                let body = if report.is_alive { "ok\n" } else { "not recording\n" };
+                (verdict(report.is_alive), TEXT, body.to_owned())
+            }
+            _ => (StatusCode::NOT_FOUND, TEXT, "use /metrics, /health or /livez\n".to_owned()),
         }
-        "/metrics" => (StatusCode::OK, TEXT, metrics::render(&report)),
-        "/health" => (verdict(report.problems.is_empty()), "application/json", health(&report)),
-        "/livez" => {
-            let body = if report.is_alive { "ok\n" } else { "not recording\n" };
-            (verdict(report.is_alive), TEXT, body.to_owned())
-        }
-        _ => (StatusCode::NOT_FOUND, TEXT, "use /metrics, /health or /livez\n".to_owned()),
+    } else {
+        (StatusCode::METHOD_NOT_ALLOWED, TEXT, "use GET\n".to_owned())
     };
     let response = Response::builder().status(status).header(header::CONTENT_TYPE, kind);
     response.body(body).expect("the header is valid")

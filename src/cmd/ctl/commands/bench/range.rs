@@ -80,10 +80,8 @@ pub(super) fn run(args: &RangeArgs, context: &mut Context) -> Result<(), Error> 
     }
     let serializable = serializable(&args.consistency)?;
     let mut key = bytes(0).unwrap_or_default();
-    let range_end = match (args.prefix, bytes(1)) {
-        (true, _) => Bytes::from(prefix_end(&key)),
-        (false, end) => end.unwrap_or_default(),
-    };
+    let range_end =
+        if args.prefix { Bytes::from(prefix_end(&key)) } else { bytes(1).unwrap_or_default() };
     if key.is_empty() {
         key = Bytes::from_static(b"\0");
     }
@@ -119,7 +117,10 @@ async fn pages(client: &Client, mut request: RangeRequest) -> Result<(), client:
         if request.revision == 0 {
             request.revision = reply.header.unwrap_or_default().revision;
         }
-        let Some(last) = reply.kvs.last().filter(|_| reply.more) else { return Ok(()) };
+        if !reply.more {
+            return Ok(());
+        }
+        let Some(last) = reply.kvs.last() else { return Ok(()) };
         request.key = [&last.key[..], &[0]].concat().into();
     }
 }

@@ -125,11 +125,15 @@ impl Loads {
 
     /// Formats a time in s, ms or µs, with three significant digits.
     fn time(&self, seconds: f64) -> String {
-        let (value, unit) = match seconds {
-            _ if self.precise => return format!("{seconds} s"),
-            s if s >= 1.0 => (s, "s"),
-            s if s >= 1e-3 => (s * 1e3, "ms"),
-            s => (s * 1e6, "µs"),
+        if self.precise {
+            return format!("{seconds} s");
+        }
+        let (value, unit) = if seconds >= 1.0 {
+            (seconds, "s")
+        } else if seconds >= 1e-3 {
+            (seconds * 1e3, "ms")
+        } else {
+            (seconds * 1e6, "µs")
         };
         if value < 9.995 {
             format!("{value:.2} {unit}")

@@ -159,11 +159,11 @@ fn choose(space: u64, count: u64) -> Vec<Bytes> {
     while (numbers.len() as u64) < few {
         numbers.insert(fastrand::u64(..space));
     }
-    let in_few = |number: &u64| numbers.contains(number);
-    match few == count {
-        true => numbers.iter().map(|number| key(*number, KEY_SIZE)).collect(),
-        false => (0..space).filter(|n| !in_few(n)).map(|n| key(n, KEY_SIZE)).collect(),
+    if few == count {
+        return numbers.iter().map(|number| key(*number, KEY_SIZE)).collect();
     }
+    let others = (0..space).filter(|number| !numbers.contains(number));
+    others.map(|number| key(number, KEY_SIZE)).collect()
 }
 
 async fn locked(

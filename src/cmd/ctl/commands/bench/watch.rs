@@ -249,7 +249,7 @@ pub(super) fn run(args: &WatchArgs, context: &mut Context) -> Result<(), Error> 
 
 /// Counts the numbers in `0..total` that equal `at` modulo `keys`.
 fn share(total: u64, keys: u64, at: u64) -> u64 {
-    total / keys + u64::from(at < total % keys)
+    if at < total % keys { total / keys + 1 } else { total / keys }
 }
 
 /// Sends the puts while the watchers receive their events. Returns the latencies of the puts.

@@ -141,6 +141,17 @@ fn millis(seconds: f64) -> f64 {
     (seconds * 1e6).round() / 1e3
 }
 
+/// Returns the percentiles, the mean and the maximum in milliseconds.
+fn latencies_json(samples: &Samples) -> serde_json::Map<String, serde_json::Value> {
+    let mut map = serde_json::Map::new();
+    for (name, share) in SHARES {
+        map.insert(format!("p{name}"), millis(samples.percentile(share)).into());
+    }
+    map.insert("mean".to_owned(), millis(samples.mean()).into());
+    map.insert("slowest".to_owned(), millis(samples.slowest()).into());
+    map
+}
+
 impl Show for Report {
     fn simple(&self, _output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
         writeln!(
@@ -181,17 +192,6 @@ impl Show for Report {
     }
 
     fn json(&self, _output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
-        let of = |samples: &Samples| {
-            let mut map: serde_json::Map<String, serde_json::Value> = SHARES
-                .iter()
-                .map(|(name, share)| {
-                    (format!("p{name}"), millis(samples.percentile(*share)).into())
-                })
-                .collect();
-            map.insert("mean".to_owned(), millis(samples.mean()).into());
-            map.insert("slowest".to_owned(), millis(samples.slowest()).into());
-            map
-        };
         let verdict = match self.verdict() {
             Verdict::Good => "pass",
             Verdict::Slow => "warn",
@@ -203,8 +203,8 @@ impl Show for Report {
             "bytes": self.size,
             "seconds": self.took.as_secs_f64(),
             "appends_per_second": self.rate(),
-            "write_ms": of(&self.writes),
-            "fdatasync_ms": of(&self.syncs),
+            "write_ms": latencies_json(&self.writes),
+            "fdatasync_ms": latencies_json(&self.syncs),
             "verdict": verdict,
         });
         write!(out, "{report}")

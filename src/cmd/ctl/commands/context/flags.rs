@@ -130,7 +130,8 @@ fn target(selector: Selector) -> Result<ClusterContext, Error> {
             if let Workload::Container(found) =
                 find(true).inspect(report_choice).map_err(Error::usage)?
             {
-                (saved.container, saved.engine) = (Some(found.name), found.engine.address);
+                saved.container = Some(found.name);
+                saved.engine = found.engine.address;
             }
         }
         Selector::Pod { context: Some(context), namespace: Some(namespace), name } => {
@@ -143,7 +144,9 @@ fn target(selector: Selector) -> Result<ClusterContext, Error> {
                 }
             }
             // The Pod need not exist yet.
-            if let Some(Ok(Workload::Pod(pod))) = saved.api_server.is_some().then(|| find(false)) {
+            if saved.api_server.is_some()
+                && let Ok(Workload::Pod(pod)) = find(false)
+            {
                 saved.deployment = pod.own_deployment().map(str::to_owned);
             }
         }

@@ -77,15 +77,13 @@ pub(super) fn import(
         }
     }
     // A named distribution has always been saved, whoever answers.
-    let expected = (is_guessed && installer.is_none()).then(|| deployment::identity(&settings));
+    let expected = if is_guessed && installer.is_none() {
+        Some(deployment::identity(&settings))
+    } else {
+        None
+    };
     let outcome = trial::connect(&cluster, expected, context)?;
-    let found = cluster.settings().into_iter().filter_map(|(name, value)| {
-        let value = value.as_str().or(value[0].as_str())?;
-        let is_shown =
-            ["endpoints", "container", "pod", "tls-server-name", "cacert", "cert", "key"];
-        is_shown.contains(&&*name).then(|| format!("  {name}: {value}\n"))
-    });
-    write_note(format_args!("read {}\n{}{outcome}", source(&settings), String::from_iter(found)));
+    write_note(format_args!("read {}\n{}{outcome}", source(&settings), list_settings(&cluster)));
     if config::variable("SUDO_USER").is_some() {
         write_note("this context belongs to root, so run ekctl with sudo to use it");
     }
@@ -196,38 +194,62 @@ fn endpoint(settings: &Settings) -> String {
     })
 }
 
+/// Returns a line for each setting that names the target or a certificate.
+fn list_settings(cluster: &ClusterContext) -> String {
+    const SHOWN: [&str; 7] =
+        ["endpoints", "container", "pod", "tls-server-name", "cacert", "cert", "key"];
+    let mut lines = String::new();
+    for (name, value) in cluster.settings() {
+        if SHOWN.contains(&&*name)
+            && let Some(value) = value.as_str().or(value[0].as_str())
+        {
+            lines.push_str(&format!("  {name}: {value}\n"));
+        }
+    }
+    lines
+}
+
 /// Fills in the paths that the flags do not give.
 fn add_certificates(cluster: &mut ClusterContext, settings: &Settings) -> Result<(), Error> {
     if cluster.cert.is_some() != cluster.key.is_some() {
         return Err(Error::usage("--cert and --key must be used together"));
     }
     let found = deployment::credentials(settings);
-    let lacks = |what: &str, flags: &str| {
-        // The reason why a configured file cannot be used says more than its absence.
-        let reason = [Flag::CertFile, Flag::TrustedCaFile].into_iter().find_map(|flag| {
-            match settings.path(flag) {
-                Ok(path) => path.and_then(|path| readable_path(&path).err()),
-                Err(reason) => Some(Error::new(reason).hint(format!("pass {flags}"))),
-            }
-        });
-        reason
-            .unwrap_or_else(|| Error::new(format!("found no {what}")).hint(format!("pass {flags}")))
-    };
     let has_own_trust = cluster.cacert.is_some() || cluster.insecure_skip_tls_verify == Some(true);
     match &found.ca {
         Some(ca) if cluster.cacert.is_none() => cluster.cacert = Some(readable_path(ca)?),
-        None if !has_own_trust => return Err(lacks("CA certificate", "--cacert")),
+        None if !has_own_trust => {
+            return Err(explain_missing(settings, "CA certificate", "--cacert"));
+        }
         _ => {}
     }
-    match &found.client {
-        _ if cluster.cert.is_some() || !found.needs_client => {}
-        Some([cert, key]) => {
-            (cluster.cert, cluster.key) = (Some(readable_path(cert)?), Some(readable_path(key)?))
-        }
-        None => return Err(lacks("client certificate that etcd accepts", "--cert and --key")),
+    if cluster.cert.is_none() && found.needs_client {
+        let Some([cert, key]) = &found.client else {
+            let what = "client certificate that etcd accepts";
+            return Err(explain_missing(settings, what, "--cert and --key"));
+        };
+        cluster.cert = Some(readable_path(cert)?);
+        cluster.key = Some(readable_path(key)?);
     }
     cluster.tls_server_name = cluster.tls_server_name.take().or(found.server_name);
     Ok(())
+}
+
+/// Returns the error for a certificate that was not found, and that `flags` would supply.
+fn explain_missing(settings: &Settings, what: &str, flags: &str) -> Error {
+    // The reason why a configured file cannot be used says more than its absence.
+    for flag in [Flag::CertFile, Flag::TrustedCaFile] {
+        match settings.path(flag) {
+            Ok(Some(path)) => {
+                if let Err(error) = readable_path(&path) {
+                    return error;
+                }
+            }
+            Ok(None) => {}
+            Err(reason) => return Error::new(reason).hint(format!("pass {flags}")),
+        }
+    }
+    Error::new(format!("found no {what}")).hint(format!("pass {flags}"))
 }
 
 fn readable_path(path: &Path) -> Result<String, Error> {

@@ -14,14 +14,6 @@ use crate::cmd::output::{single_line, write_stderr_line};
 
 /// Warns if variables replace the current context, or the credentials of the context `subject`.
 pub(super) fn warn(all: &Contexts, file: &Path, subject: Option<&str>, context: &Context) {
-    let report = |variables: &[&str], what: String| {
-        if variables.is_empty() {
-            return;
-        }
-        let verb = if variables.len() == 1 { "overrides" } else { "override" };
-        let text = format!("{} {verb} {}", and_list(variables), single_line(&what));
-        write_stderr_line(Diagnostic::warning(text).hint(unset_hint(variables)));
-    };
     // The flags of this command do not apply to the next one.
     let mut line = context.inherited.clone();
     line.given.clear();
@@ -32,7 +24,9 @@ pub(super) fn warn(all: &Contexts, file: &Path, subject: Option<&str>, context: 
     let mut variables = Vec::from_iter(targets.map(Flag::variable));
     match (&all.current, context_value(&flags)) {
         (Some(current), named) => {
-            variables.extend(named.filter(|it| it != current).map(|_| Flag::Context.variable()));
+            if named.is_some_and(|named| named != *current) {
+                variables.push(Flag::Context.variable());
+            }
             report(&variables, format!("the current context {current}"));
         }
         (None, Some(named)) => report(&variables, format!("context {named}")),
@@ -46,4 +40,14 @@ pub(super) fn warn(all: &Contexts, file: &Path, subject: Option<&str>, context: 
     {
         report(&connection.overriding_variables, format!("the credentials of context {name}"));
     }
+}
+
+/// Warns that `variables` override `what`, unless there are none.
+fn report(variables: &[&str], what: String) {
+    if variables.is_empty() {
+        return;
+    }
+    let verb = if variables.len() == 1 { "overrides" } else { "override" };
+    let text = format!("{} {verb} {}", and_list(variables), single_line(&what));
+    write_stderr_line(Diagnostic::warning(text).hint(unset_hint(variables)));
 }

@@ -18,24 +18,24 @@ pub(super) struct List<'a>(pub(super) &'a Contexts);
 
 impl List<'_> {
     fn rows(&self) -> Vec<Vec<String>> {
-        let mark = |name: &String| if Some(name) == self.0.current.as_ref() { "*" } else { "" };
-        let row = |(name, context): (&String, &ClusterContext)| {
-            let context = context.masked();
-            let user = context.user.clone().unwrap_or_default();
-            let user = if context.read_only == Some(true) {
-                format!("{user} (read-only)").trim().to_owned()
-            } else {
-                user
-            };
-            let target = context.workload().unwrap_or_else(|| context.endpoints.join(","));
-            vec![mark(name).to_owned(), name.clone(), target, user]
-        };
-        self.0.contexts.iter().map(row).collect()
+        self.0.contexts.iter().map(|(name, context)| self.row(name, context)).collect()
+    }
+
+    fn row(&self, name: &str, context: &ClusterContext) -> Vec<String> {
+        let mark = if self.0.current.as_deref() == Some(name) { "*" } else { "" };
+        let context = context.masked();
+        let mut user = context.user.clone().unwrap_or_default();
+        if context.read_only == Some(true) {
+            user = format!("{user} (read-only)").trim().to_owned();
+        }
+        let target = context.workload().unwrap_or_else(|| context.endpoints.join(","));
+        vec![mark.to_owned(), name.to_owned(), target, user]
     }
 
     fn write_table(&self, out: &mut dyn Write) -> io::Result<()> {
         const ENDPOINTS: usize = 2;
-        let (headings, mut rows) = (["current", "name", "endpoints", "user"], self.rows());
+        let headings = ["current", "name", "endpoints", "user"];
+        let mut rows = self.rows();
         if !table::fits(&headings, &rows) {
             // A cell wraps at spaces.
             for row in &mut rows {
@@ -87,19 +87,18 @@ pub(super) struct Details<'a> {
 impl Details<'_> {
     /// Returns each setting as JSON text.
     fn rows(&self) -> Vec<(String, String)> {
-        let row = |(key, value): (String, Value)| {
+        let mut rows = Vec::new();
+        for (key, value) in self.chosen.masked().settings() {
             let text = match value {
                 Value::Array(items) => {
-                    format!(
-                        "[{}]",
-                        items.iter().map(Value::to_string).collect::<Vec<_>>().join(", ")
-                    )
+                    let items: Vec<_> = items.iter().map(Value::to_string).collect();
+                    format!("[{}]", items.join(", "))
                 }
                 other => other.to_string(),
             };
-            (key, text)
-        };
-        self.chosen.masked().settings().into_iter().map(row).collect()
+            rows.push((key, text));
+        }
+        rows
     }
 }
 

@@ -33,29 +33,33 @@ pub(super) fn connect(
         Err(error) => return Ok(warning(error)),
     };
     let who = if found.name.is_some() { found.to_string() } else { "etcd".to_owned() };
-    match expected {
-        Some(expected) if expected.is_same(&found) == Some(false) => {
+    if let Some(expected) = expected {
+        if expected.is_same(&found) == Some(false) {
             let endpoint = cluster.endpoints.join(",");
-            Err(Error::new(format!(
+            return Err(Error::new(format!(
                 "{endpoint} leads to another etcd: {found} answers there, but the \
                  configuration describes {expected}"
             ))
-            .hint("pass that etcd's file with --config, or confirm the address with --endpoints"))
+            .hint("pass that etcd's file with --config, or confirm the address with --endpoints"));
         }
-        Some(_) if found.name.is_none() => Ok(Diagnostic::warning(format!(
-            "connected, but cannot confirm without a login that this is the configured member{}",
-            if lacks_login { "; import with --user to save one" } else { "" }
-        ))),
-        _ if lacks_login => Ok(Diagnostic::lone_note(format!(
-            "connected to {who}, which requires a login; import with --user to save one"
-        ))),
-        _ => Ok(Diagnostic::lone_note(format!("connected to {who}"))),
+        if found.name.is_none() {
+            return Ok(Diagnostic::warning(format!(
+                "connected, but cannot confirm without a login that this is the configured member{}",
+                if lacks_login { "; import with --user to save one" } else { "" }
+            )));
+        }
     }
+    if lacks_login {
+        return Ok(Diagnostic::lone_note(format!(
+            "connected to {who}, which requires a login; import with --user to save one"
+        )));
+    }
+    Ok(Diagnostic::lone_note(format!("connected to {who}")))
 }
 
 fn open(cluster: &ClusterContext, context: &Context) -> Result<Session, Error> {
     // The trial never prompts.
-    let user = cluster.user.clone().filter(|_| cluster.password_file.is_some());
+    let user = if cluster.password_file.is_some() { cluster.user.clone() } else { None };
     context.trial(&ClusterContext { user, ..cluster.clone() })?.connect()
 }
 

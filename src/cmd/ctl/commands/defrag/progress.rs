@@ -80,10 +80,12 @@ pub(super) fn print_event(
             print_step(&line, object, args, out)?;
         }
         Event::Disarmed { alarms } => {
-            let line = match alarms {
-                0 => "No NOSPACE alarm is active",
-                _ if args.dry_run => "Would clear the NOSPACE alarm, if every member then has room",
-                _ => "Cleared the NOSPACE alarm",
+            let line = if alarms == 0 {
+                "No NOSPACE alarm is active"
+            } else if args.dry_run {
+                "Would clear the NOSPACE alarm, if every member then has room"
+            } else {
+                "Cleared the NOSPACE alarm"
             };
             print_step(line, json!({ "action": "disarm", "alarms": alarms }), args, out)?;
         }
@@ -120,7 +122,7 @@ fn print_defragmented(
     print_finished(endpoint, took, out)?;
     // A plain run prints only what etcdctl prints.
     let is_plain = !(args.cluster || args.compact || args.disarm) && args.only_if.is_none();
-    if let Some((before, after)) = sizes.filter(|_| !is_plain) {
+    if !is_plain && let Some((before, after)) = sizes {
         write_note(format_args!("{endpoint}: {} -> {}", size(before), size(after)));
     }
     Ok(())

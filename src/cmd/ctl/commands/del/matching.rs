@@ -46,17 +46,21 @@ pub(super) async fn delete(
             }
             // Another client has deleted the key.
             Action::Keep => {}
-            action => {
+            _ => {
                 *skipped += 1;
-                let reason = match action {
-                    Action::TooLarge => "the request would be too large",
-                    _ => "another client changed it",
-                };
-                warn(format_args!("skipped {}: {reason}", escape(&change.key)));
+                warn_skipped(&change);
             }
         };
         writer.write(changes.collect(), &mut done).await?;
         all.header.get_or_insert_default().revision = writer.revision();
     }
     Ok(())
+}
+
+fn warn_skipped(change: &Change) {
+    let reason = match change.action() {
+        Action::TooLarge => "the request would be too large",
+        _ => "another client changed it",
+    };
+    warn(format_args!("skipped {}: {reason}", escape(&change.key)));
 }

@@ -28,8 +28,8 @@ pub(super) fn run(
         check_keep_after(revision, source.header().revision)?;
     }
     let recording = &Recording::new(selector);
-    let mistakes = args.keys.patterns.check(selector, &[Keys::Recorded(source, recording)]);
-    let mistakes = mistakes.map_err(|error| session.explain_read(error, selector))?;
+    let checked = args.keys.patterns.check(selector, &[Keys::Recorded(source, recording)]);
+    let mistakes = checked.map_err(|error| session.explain_read(error, selector))?;
     let scan = Scan { args, selector, pattern: pattern.as_ref(), source, recording, session };
     if args.dry_run {
         mistakes.reject()?;
@@ -37,18 +37,29 @@ pub(super) fn run(
     }
     let mut findings = Findings::of_selection(mistakes);
     let found = scan.find(&mut findings)?;
-    // A single key that follows an exclusion may be meant as another one.
-    let is_doubtful = args.args.iter().any(|word| args.keys.patterns.follows_exclusion(word));
-    findings.ask_if(found.keys > 1 || found.keys == 1 && is_doubtful);
+    findings.ask_if(needs_question(args, &found));
     let approved = args.decide(findings, args.consent(), || Ok(question(&scan, &found)))?;
     delete(&scan, &found, approved, context)
+}
+
+/// Returns whether to ask even if the deletion has no risk.
+fn needs_question(args: &DelArgs, found: &Found) -> bool {
+    match found.keys {
+        0 => false,
+        // A single key that follows an exclusion may be meant as another one.
+        1 => args.args.iter().any(|word| args.keys.patterns.follows_exclusion(word)),
+        _ => true,
+    }
 }
 
 /// Names the selection, the cluster and the first keys.
 fn question(scan: &Scan<'_>, found: &Found) -> String {
     let Scan { selector, pattern, session, .. } = scan;
     let scope = if selector.is_all() { String::new() } else { format!(" of the {selector}") };
-    let filter = pattern.map(|it| format!(" that match '{}'", it.text)).unwrap_or_default();
+    let filter = match pattern {
+        Some(pattern) => format!(" that match '{}'", pattern.text),
+        None => String::new(),
+    };
     let caution = if selector.objects().is_set() {
         "This skips finalizers. Deleting a claim can make Kubernetes erase its volume.\n"
     } else {
@@ -67,24 +78,24 @@ fn delete(scan: &Scan<'_>, found: &Found, _: Approved, context: &mut Context) ->
     let Scan { args, selector, source, session, .. } = scan;
     let undo = UndoCommand::new(selector, &args.keys.objects, context);
     let read_at = source.header().revision;
-    let matches = |key: &[u8]| scan.pattern.is_none_or(|pattern| pattern.selects(key));
-    let find = |start| EarlierRuns::of_deletion(session, selector, [start, read_at], &matches);
-    let earlier_runs = args.keep_after.map(find).unwrap_or_default();
+    let earlier_runs = find_earlier_runs(scan, read_at);
     let interrupt = Interrupt::listen(session)?;
     let client = session.client_with_timeout();
     let mut writer = Writer::new(&client).until(&interrupt.must_stop);
-    let mut all = DeleteRangeResponse { header: Some(source.header()), ..Default::default() };
+    let mut response = DeleteRangeResponse { header: Some(source.header()), ..Default::default() };
     let mut skipped = found.kept;
+    let prev_kv = args.prev_kv;
     let sent = interrupt.run(async {
         match &found.targets {
             Targets::Keys(pairs) => {
-                matching::delete(pairs, args.prev_kv, &mut all, &mut skipped, &mut writer).await
+                matching::delete(pairs, prev_kv, &mut response, &mut skipped, &mut writer).await
             }
             Targets::Ranges(scopes) => {
-                ranges::delete(scopes, args.prev_kv, &mut all, &mut writer, &client).await
+                ranges::delete(scopes, prev_kv, &mut response, &mut writer, &client).await
             }
         }
     });
+
     let ending = Ending {
         session,
         interrupt: &interrupt,
@@ -94,15 +105,26 @@ fn delete(scan: &Scan<'_>, found: &Found, _: Approved, context: &mut Context) ->
         earlier_runs: &earlier_runs,
         read_at: Some(read_at),
         written: &writer.written,
-        tally: Tally { done: all.deleted.unsigned_abs(), total: Some(found.keys) },
+        tally: Tally { done: response.deleted.unsigned_abs(), total: Some(found.keys) },
     };
-    let result = sent.and_then(|sent| sent.map_err(|error| session.explain_request(error)));
+    let result = match sent {
+        Ok(Ok(())) => Ok(()),
+        Ok(Err(error)) => Err(session.explain_request(error)),
+        Err(interruption) => Err(interruption),
+    };
     ending.report(result, || {
-        context.show(&session.output, &all)?;
+        context.show(&session.output, &response)?;
         Ok(context.out.flush()?)
     })?;
     if skipped > 0 {
         return Err(Error::with(Exit::Conflict, format!("skipped {}", count(skipped, "key"))));
     }
     Ok(())
+}
+
+/// Returns what earlier runs have deleted, if `--keep-after` resumes one.
+fn find_earlier_runs(scan: &Scan<'_>, read_at: i64) -> EarlierRuns {
+    let Some(start) = scan.args.keep_after else { return EarlierRuns::default() };
+    let matches = |key: &[u8]| scan.pattern.is_none_or(|pattern| pattern.selects(key));
+    EarlierRuns::of_deletion(scan.session, scan.selector, [start, read_at], &matches)
 }

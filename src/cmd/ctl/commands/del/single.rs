@@ -73,7 +73,7 @@ fn decide(
         findings.ask_if(first.count > 1);
     }
     // A script that names one key has plainly asked to delete it.
-    let consent = Consent { yes: yes || !is_range && !can_ask, ..args.consent() };
+    let consent = Consent { yes: yes || (!is_range && !can_ask), ..args.consent() };
     args.decide(findings, consent, || Ok(question(args, &first, session)))
 }
 

@@ -36,60 +36,60 @@ impl Report {
     /// Returns `finding` with its commands formatted for a shell.
     pub(super) fn for_shell(&self, finding: &Finding) -> doctor::Finding {
         let use_context = self.can_use_context(finding);
-        let route = |fix: &Fix, via: &[u64]| {
-            let via = via.iter().filter_map(|id| self.survey.member(*id));
-            // `--member` cannot select a member that has formed another cluster.
-            let is_listed = via.clone().all(|member| member.state.is_ok());
-            let use_context = use_context && is_listed;
-            let names: Vec<_> = via.clone().map(|member| self.selector(member)).collect();
-            let workload = via.clone().find_map(|member| member.workload.as_ref());
-            let members = vec!["--member".to_owned(), names.join(",")];
-            let mut flags = if use_context {
-                [self.context_flags(), members].concat()
-            } else if let Some(workload) = workload {
-                [workload.flags(), if is_listed { members } else { Vec::new() }].concat()
-            } else {
-                let endpoints: Vec<_> = via.map(|member| member.endpoint.to_string()).collect();
-                vec![format!("--endpoints={}", endpoints.join(","))]
-            };
-            flags.extend(credential_flags(if use_context { &self.typed } else { &self.settings }));
-            let Globals { user, auth_jwt_token, .. } = &self.settings;
-            // Older releases report their status without a login.
-            if self.survey.needs_login() && user.is_empty() && auth_jwt_token.is_empty() {
-                flags.push("--user=root".to_owned());
-            }
-            if fix.reads_metrics() && !self.metrics_urls.is_empty() {
-                flags.push(format!("--metrics-urls={}", Url::join(&self.metrics_urls, ",")));
-            }
-            let flags: Vec<_> =
-                flags.iter().map(|flag| crate::base::text::shell::quote(flag)).collect();
-            Route { target: flags.join(" "), ..Route::default() }
-        };
+        let route = |fix: &Fix, via: &[u64]| self.route(fix, via, use_context);
         finding.clone().map(|plan| plan.finish(&route))
+    }
+
+    /// Returns the flags with which the command of `fix` reaches the members with the IDs `via`.
+    fn route(&self, fix: &Fix, via: &[u64], use_context: bool) -> Route {
+        let via = via.iter().filter_map(|id| self.survey.member(*id));
+        // `--member` cannot select a member that has formed another cluster.
+        let is_listed = via.clone().all(|member| member.state.is_ok());
+        let use_context = use_context && is_listed;
+        let names: Vec<_> = via.clone().map(|member| self.selector(member)).collect();
+        let workload = via.clone().find_map(|member| member.workload.as_ref());
+        let members = vec!["--member".to_owned(), names.join(",")];
+        let mut flags = if use_context {
+            [self.context_flags(), members].concat()
+        } else if let Some(workload) = workload {
+            [workload.flags(), if is_listed { members } else { Vec::new() }].concat()
+        } else {
+            let endpoints: Vec<_> = via.map(|member| member.endpoint.to_string()).collect();
+            vec![format!("--endpoints={}", endpoints.join(","))]
+        };
+        flags.extend(credential_flags(if use_context { &self.typed } else { &self.settings }));
+        let Globals { user, auth_jwt_token, .. } = &self.settings;
+        // Older releases report their status without a login.
+        if self.survey.needs_login() && user.is_empty() && auth_jwt_token.is_empty() {
+            flags.push("--user=root".to_owned());
+        }
+        if fix.reads_metrics() && !self.metrics_urls.is_empty() {
+            flags.push(format!("--metrics-urls={}", Url::join(&self.metrics_urls, ",")));
+        }
+        let flags: Vec<_> =
+            flags.iter().map(|flag| crate::base::text::shell::quote(flag)).collect();
+        Route { target: flags.join(" "), ..Route::default() }
     }
 
     /// A context stops working when the last member that it leads to is removed.
     fn can_use_context(&self, finding: &Finding) -> bool {
-        let stays = |member: &Member| !finding.removes.contains(&member.id);
-        match self.routes.target() {
-            _ if self.settings.context.is_empty() => false,
-            Some(target) => {
-                finding.removes.is_empty()
-                    || self
-                        .survey
-                        .members
-                        .iter()
-                        .any(|it| it.endpoint.exact() == target.endpoint() && stays(it))
-            }
-            // With --member, the survey does not know which members the context leads to.
-            None => {
-                (self.settings.member.is_empty() || finding.removes.is_empty())
-                    && self
-                        .survey
-                        .reachable()
-                        .any(|(it, _)| it.is_seed && !it.is_learner && stays(it))
-            }
+        if self.settings.context.is_empty() {
+            return false;
         }
+        let removes_members = !finding.removes.is_empty();
+        let stays = |member: &Member| !finding.removes.contains(&member.id);
+        if let Some(target) = self.routes.target() {
+            let is_target = |member: &Member| member.endpoint.exact() == target.endpoint();
+            return !removes_members
+                || self.survey.members.iter().any(|member| is_target(member) && stays(member));
+        }
+        // With --member, the survey does not know which members the context leads to.
+        if removes_members && !self.settings.member.is_empty() {
+            return false;
+        }
+        self.survey
+            .reachable()
+            .any(|(member, _)| member.is_seed && !member.is_learner && stays(member))
     }
 
     /// A context may hold only credentials, so this repeats a container or Pod from the command line.
@@ -110,32 +110,84 @@ impl Report {
         let uses = self.survey.members.iter().filter(|other| other.name == member.name).count();
         if is_plain && uses == 1 { member.name.clone() } else { format!("{:x}", member.id) }
     }
+
+    /// Names the finding to fix first, or says that there is none.
+    fn write_verdict(
+        &self,
+        is_terminal: bool,
+        width: usize,
+        out: &mut dyn Write,
+    ) -> io::Result<()> {
+        let Some(first) = cluster::most_urgent(&self.findings) else {
+            return writeln!(out, "{}", Color::Success.paint("No check found a problem."));
+        };
+        let color = color_of(first.severity);
+        let problems = self.findings.iter().filter(|it| it.severity > Severity::Ok).count();
+        if is_terminal && problems == 1 {
+            return writeln!(out, "{}", color.paint("One check found a problem."));
+        }
+        let label = format!("{} ({}): ", color.paint("Fix first"), first.check_name());
+        fit::paragraph(out, &label, &single_line(&first.message), width)
+    }
+
+    /// Writes a finding and the steps of its repair.
+    fn write_finding(
+        &self,
+        finding: &Finding,
+        width: usize,
+        out: &mut dyn Write,
+    ) -> io::Result<()> {
+        let severity = color_of(finding.severity).paint(finding.severity.name());
+        let message = single_line(&finding.message);
+        let check = finding.check_name();
+        fit::paragraph(out, &format!("{severity:<8} {check:<14} "), &message, width)?;
+        let repair = self.for_shell(finding).repair;
+        let has_commands = repair.as_ref().is_some_and(Procedure::has_commands);
+        for (at, step) in repair.iter().flat_map(Procedure::steps).enumerate() {
+            let label = if at == 0 {
+                "hint:"
+            } else if matches!(step.kind, Kind::Option) {
+                "option:"
+            } else if matches!(step.kind, Kind::Note) {
+                "note:"
+            } else if has_commands && step.is_manual() {
+                "by hand:"
+            } else {
+                "then:"
+            };
+            let label = format!("{:>14} ", Color::Name.paint(label));
+            fit::paragraph(out, &label, &single_line(&step.description), width)?;
+            for command in &step.commands {
+                let (action, flags) = step.split(command);
+                let flags = Color::Faint.paint(single_line(flags));
+                writeln!(out, "           {}{flags}", single_line(action))?;
+            }
+        }
+        Ok(())
+    }
+
+    fn finding_json(&self, finding: &Finding) -> Value {
+        let repair = self.for_shell(finding).repair;
+        let mut steps = repair.iter().flat_map(Procedure::steps);
+        let first = steps.next();
+        json!({
+            "check": finding.check,
+            "status": finding.severity,
+            "message": finding.message,
+            "hint": first.map(|step| &step.description),
+            "commands": first.map(|step| step.commands.clone()).unwrap_or_default(),
+            "then": Vec::from_iter(steps),
+            "cause_id": finding.cause,
+        })
+    }
 }
 
 impl Show for Report {
     fn simple(&self, _: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
-        let (is_terminal, width) =
-            (io::stdout().is_terminal(), fit::terminal_width().unwrap_or(usize::MAX));
-        let urgent = cluster::most_urgent(&self.findings);
-        let problems = self.findings.iter().filter(|it| it.severity > Severity::Ok).count();
-        let verdict = |out: &mut dyn Write| match urgent {
-            Some(only) if is_terminal && problems == 1 => {
-                writeln!(out, "{}", color_of(only.severity).paint("One check found a problem."))
-            }
-            Some(first) => fit::paragraph(
-                out,
-                &format!(
-                    "{} ({}): ",
-                    color_of(first.severity).paint("Fix first"),
-                    first.check_name()
-                ),
-                &single_line(&first.message),
-                width,
-            ),
-            None => writeln!(out, "{}", Color::Success.paint("No check found a problem.")),
-        };
+        let is_terminal = io::stdout().is_terminal();
+        let width = fit::terminal_width().unwrap_or(usize::MAX);
         if is_terminal {
-            verdict(out)?;
+            self.write_verdict(is_terminal, width, out)?;
             writeln!(out)?;
         }
         write_members(&self.survey.members, &self.survey.roles(), out)?;
@@ -148,28 +200,7 @@ impl Show for Report {
             .iter()
             .partition(|it| folds && it.severity <= Severity::Ok && it.repair.is_none());
         for finding in &listed {
-            let severity = color_of(finding.severity).paint(finding.severity.name());
-            let message = single_line(&finding.message);
-            let check = finding.check_name();
-            fit::paragraph(out, &format!("{severity:<8} {check:<14} "), &message, width)?;
-            let repair = self.for_shell(finding).repair;
-            let has_commands = repair.as_ref().is_some_and(Procedure::has_commands);
-            for (at, step) in repair.iter().flat_map(Procedure::steps).enumerate() {
-                let label = match step.kind {
-                    _ if at == 0 => "hint:",
-                    Kind::Option => "option:",
-                    Kind::Note => "note:",
-                    _ if has_commands && step.is_manual() => "by hand:",
-                    _ => "then:",
-                };
-                let label = format!("{:>14} ", Color::Name.paint(label));
-                fit::paragraph(out, &label, &single_line(&step.description), width)?;
-                for command in &step.commands {
-                    let (action, flags) = step.split(command);
-                    let flags = Color::Faint.paint(single_line(flags));
-                    writeln!(out, "           {}{flags}", single_line(action))?;
-                }
-            }
+            self.write_finding(finding, width, out)?;
         }
         if !folded.is_empty() {
             if !listed.is_empty() {
@@ -180,9 +211,9 @@ impl Show for Report {
             let text = format!("{passed} passed, {skipped} skipped. --all lists them.");
             fit::paragraph(out, "Other checks: ", &text, width)?;
         }
-        if !is_terminal && urgent.is_some() {
+        if !is_terminal && cluster::most_urgent(&self.findings).is_some() {
             writeln!(out)?;
-            verdict(out)?;
+            self.write_verdict(is_terminal, width, out)?;
         }
         Ok(())
     }
@@ -192,20 +223,7 @@ impl Show for Report {
     }
 
     fn json(&self, _: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
-        let finding_json = |finding: &Finding| {
-            let repair = self.for_shell(finding).repair;
-            let mut steps = repair.iter().flat_map(Procedure::steps);
-            let first = steps.next();
-            json!({
-                "check": finding.check,
-                "status": finding.severity,
-                "message": finding.message,
-                "hint": first.map(|step| &step.description),
-                "commands": first.map(|step| step.commands.clone()).unwrap_or_default(),
-                "then": Vec::from_iter(steps),
-                "cause_id": finding.cause,
-            })
-        };
+        let finding_json = |finding: &Finding| self.finding_json(finding);
         let roles = self.survey.roles();
         let report = json!({
             "status": self.severity().name(),

@@ -15,10 +15,13 @@ use crate::cmd::{Error, config};
 
 /// Returns the shell command that starts the user's editor.
 pub(super) fn editor() -> Result<OsString, Error> {
-    let chosen = config::variable("VISUAL").or_else(|| config::variable("EDITOR"));
-    chosen
-        .or_else(|| io::stdin().is_terminal().then(|| "vi".into()))
-        .ok_or_else(|| Error::usage("edit needs a terminal, or a command in EDITOR"))
+    if let Some(chosen) = config::variable("VISUAL").or_else(|| config::variable("EDITOR")) {
+        return Ok(chosen);
+    }
+    if !io::stdin().is_terminal() {
+        return Err(Error::usage("edit needs a terminal, or a command in EDITOR"));
+    }
+    Ok("vi".into())
 }
 
 pub(super) struct Draft {
@@ -29,22 +32,18 @@ pub(super) struct Draft {
 
 impl Draft {
     pub(super) fn new(extension: &str, value: &[u8]) -> Result<Self, Error> {
-        let create = || -> io::Result<Self> {
-            let mode = Permissions::from_mode(0o700);
-            let directory =
-                tempfile::Builder::new().prefix("ekctl-edit-").permissions(mode).tempdir()?;
-            let path = directory.path().join("value").with_extension(extension);
-            File::options()
-                .write(true)
-                .create_new(true)
-                .mode(0o600)
-                .open(&path)?
-                .write_all(value)?;
-            Ok(Self { directory, path })
-        };
-        create().map_err(|error| {
+        Self::create(extension, value).map_err(|error| {
             Error::new(format!("cannot create a temporary file: {error}")).hint("set TMPDIR")
         })
+    }
+
+    fn create(extension: &str, value: &[u8]) -> io::Result<Self> {
+        let mode = Permissions::from_mode(0o700);
+        let directory =
+            tempfile::Builder::new().prefix("ekctl-edit-").permissions(mode).tempdir()?;
+        let path = directory.path().join("value").with_extension(extension);
+        File::options().write(true).create_new(true).mode(0o600).open(&path)?.write_all(value)?;
+        Ok(Self { directory, path })
     }
 
     /// Runs the editor, and returns what it saved.

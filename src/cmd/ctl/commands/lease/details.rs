@@ -63,13 +63,10 @@ async fn read(client: &Client, id: i64) -> Result<Lease, client::Error> {
 }
 
 fn write_table(leases: &[Lease], out: &mut dyn Write) -> io::Result<()> {
-    let row = |Lease { id, granted_ttl, ttl, key_count }: &Lease| {
+    let mut rows = Vec::new();
+    for Lease { id, granted_ttl, ttl, key_count } in leases {
         let keys = key_count.map_or("?".into(), |count| count.to_string());
-        vec![id.clone(), format!("{granted_ttl}s"), format!("{ttl}s"), keys]
-    };
-    table::borderless(
-        out,
-        &["lease", "ttl", "remaining", "keys"],
-        &leases.iter().map(row).collect::<Vec<_>>(),
-    )
+        rows.push(vec![id.clone(), format!("{granted_ttl}s"), format!("{ttl}s"), keys]);
+    }
+    table::borderless(out, &["lease", "ttl", "remaining", "keys"], &rows)
 }

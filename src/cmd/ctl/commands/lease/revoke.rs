@@ -36,7 +36,8 @@ fn revoke_each(args: &[OsString], context: &mut Context) -> Result<(), Error> {
     let ids: Result<Vec<_>, _> = args.iter().map(parse_id).collect();
     let ids = ids.map_err(|error| error.map_diagnostic(|it| it.note("no lease was revoked")))?;
     let session = context.connect()?;
-    let (mut result, mut printed) = (Ok(()), Ok(()));
+    let mut result = Ok(());
+    let mut printed = Ok(());
     for (index, &id) in ids.iter().enumerate() {
         let failure = match revoke(id, &session.client_with_timeout(), &session) {
             Ok(revoked) => {

@@ -103,8 +103,11 @@ fn contender(pair: KeyValue) -> Option<Contender> {
     let suffix = pair.key[slash + 1..].strip_prefix(format!("{:x}", pair.lease).as_bytes())?;
     let is_guard =
         matches!(suffix, [b'-', id @ ..] if id.len() == 16 && id.iter().all(u8::is_ascii_hexdigit));
-    let own = pair.lease != 0 && (suffix.is_empty() || is_guard);
-    own.then(|| Contender {
+    let is_own = pair.lease != 0 && (suffix.is_empty() || is_guard);
+    if !is_own {
+        return None;
+    }
+    Some(Contender {
         name: pair.key[..slash].to_vec(),
         lease: pair.lease,
         place: 0,

@@ -78,16 +78,7 @@ impl ProcessTree {
     /// Waits for the command itself. Adopted orphans that exit meanwhile are reaped too.
     pub(super) fn wait(&self) -> impl Future<Output = io::Result<ExitStatus>> + use<> {
         let root = self.root;
-        let reap = move || loop {
-            match rustix::process::wait(WaitOptions::empty()) {
-                Ok(Some((pid, status))) if pid == root => {
-                    return Ok(ExitStatus::from_raw(status.as_raw()));
-                }
-                Ok(_) | Err(Errno::INTR) => {}
-                Err(error) => return Err(error.into()),
-            }
-        };
-        async move { run_on_thread(reap).await? }
+        async move { run_on_thread(move || reap_until(root)).await? }
     }
 
     /// Returns the IDs of the processes that have not exited.
@@ -98,12 +89,12 @@ impl ProcessTree {
         let excluded = &self.earlier | &*forwards;
         drop(forwards);
         let mut found = std::mem::take(&mut self.known);
-        // Without a listing, the processes that are already known still get their signals.
-        found.retain(|pid| match all.is_empty() {
-            true => Pid::from_raw(*pid)
-                .is_some_and(|pid| rustix::process::test_kill_process(pid).is_ok()),
-            false => all.iter().any(|process| process.pid == *pid),
-        });
+        if all.is_empty() {
+            // Without a listing, the processes that are already known still get their signals.
+            found.retain(|pid| exists(*pid));
+        } else {
+            found.retain(|pid| all.iter().any(|process| process.pid == *pid));
+        }
         found.insert(own_pid());
         self.known = descendants(&all, found, &excluded);
         self.known.remove(&own_pid());
@@ -159,6 +150,23 @@ fn descendants(
             return found;
         }
     }
+}
+
+/// Reaps children until `root` exits, and returns its status.
+fn reap_until(root: Pid) -> io::Result<ExitStatus> {
+    loop {
+        match rustix::process::wait(WaitOptions::empty()) {
+            Ok(Some((pid, status))) if pid == root => {
+                return Ok(ExitStatus::from_raw(status.as_raw()));
+            }
+            Ok(_) | Err(Errno::INTR) => {}
+            Err(error) => return Err(error.into()),
+        }
+    }
+}
+
+fn exists(pid: i32) -> bool {
+    Pid::from_raw(pid).is_some_and(|pid| rustix::process::test_kill_process(pid).is_ok())
 }
 
 fn list() -> Vec<Process> {

@@ -70,31 +70,23 @@ impl CheckArgs {
             return Err(Error::usage("--force and --if-safe cannot be used together"));
         }
         let metrics_urls = &Url::list(&self.metrics_urls.join(","));
-        let observe = |is_requested| examine(proposal, metrics_urls, until, is_requested, session);
-        let request = || {
-            session.block_on(session.wait_until_ready())?;
-            let cluster = observe(true).map_err(|error| {
-                session.explain_request(error).map_text(|text| format!("{CANNOT_TELL}: {text}"))
-            })?;
-            let forecast = Forecast::new(&cluster, proposal).map_err(Error::new)?;
-            Ok::<_, Error>(Report { proposal, forecast })
-        };
         if self.dry_run {
-            let report = request()?;
+            let report = Report::on_request(proposal, metrics_urls, until, session)?;
             context.show(&session.output, &report)?;
-            return match self.if_safe && !report.is_safe() {
-                true => Err(Error::reported(Exit::Error)),
-                false => Ok(ControlFlow::Break(())),
-            };
+            if self.if_safe && !report.is_safe() {
+                return Err(Error::reported(Exit::Error));
+            }
+            return Ok(ControlFlow::Break(()));
         }
         // A read-only client rejects the change itself.
         if self.force || !session.behavior.warns || session.client.check_writable("").is_err() {
             return Ok(ControlFlow::Continue(Skipped::default()));
         }
         let started = Instant::now();
-        let report = match self.if_safe {
-            true => Ok(request()?),
-            false => Report::by_default(proposal, observe(false)),
+        let report = if self.if_safe {
+            Ok(Report::on_request(proposal, metrics_urls, until, session)?)
+        } else {
+            Report::by_default(proposal, examine(proposal, metrics_urls, until, false, session))
         };
         let skipped = match report {
             Ok(report) => report.decide(self.if_safe).map(|()| Skipped::default())?,
@@ -122,7 +114,7 @@ fn examine(
     };
     let may_improve = |forecast: Forecast| {
         let lacks_member = |risk: &Risk| matches!(risk, Risk::LosesQuorum | Risk::FailedLearner(_));
-        forecast.needs_catch_up() || awaits_start && forecast.risks.iter().any(lacks_member)
+        forecast.needs_catch_up() || (awaits_start && forecast.risks.iter().any(lacks_member))
     };
     session.block_on(catch_up::repeat(until, check, |cluster| match cluster {
         Ok(it) => !it.has_leader || Forecast::new(it, proposal).is_ok_and(may_improve),
@@ -136,6 +128,21 @@ struct Report<'a> {
 }
 
 impl<'a> Report<'a> {
+    /// Returns the report for `--dry-run` or `--if-safe`, which fail if the check does.
+    fn on_request(
+        proposal: Proposal<'a>,
+        metrics_urls: &[Url],
+        until: Option<Instant>,
+        session: &Session,
+    ) -> Result<Self, Error> {
+        session.block_on(session.wait_until_ready())?;
+        let cluster = examine(proposal, metrics_urls, until, true, session).map_err(|error| {
+            session.explain_request(error).map_text(|text| format!("{CANNOT_TELL}: {text}"))
+        })?;
+        let forecast = Forecast::new(&cluster, proposal).map_err(Error::new)?;
+        Ok(Self { proposal, forecast })
+    }
+
     /// Returns the report of a check that the user did not ask for, whose failure stops nothing.
     fn by_default(
         proposal: Proposal<'a>,
@@ -177,10 +184,12 @@ impl<'a> Report<'a> {
         let mut findings = Findings::default();
         for risk in &self.forecast.risks {
             let finding = self.explain(risk);
-            match risk {
-                _ if if_safe || self.is_harm(risk) => findings.refuse(finding),
-                Risk::StillConnected { .. } => findings.warn(finding.text.into()),
-                _ => findings.warn(finding),
+            if if_safe || self.is_harm(risk) {
+                findings.refuse(finding);
+            } else if matches!(risk, Risk::StillConnected { .. }) {
+                findings.warn(finding.text.into());
+            } else {
+                findings.warn(finding);
             }
         }
         self.warning().into_iter().for_each(|warning| findings.warn(warning));
@@ -190,12 +199,13 @@ impl<'a> Report<'a> {
         if let Some(doubt) = &self.forecast.doubt {
             let text = format!("{CANNOT_TELL}: {}", single_line(doubt));
             let remedy = "list every member in --endpoints, or add the leader's metrics URL to --metrics-urls";
-            match if_safe {
-                true => findings.refuse(Diagnostic::new(text).hints([
+            if if_safe {
+                findings.refuse(Diagnostic::new(text).hints([
                     remedy,
                     "if that is impossible, check which members run, and then omit --if-safe",
-                ])),
-                false => findings.warn(format!("{text}; {remedy}").into()),
+                ]));
+            } else {
+                findings.warn(format!("{text}; {remedy}").into());
             }
         }
         findings.refuse_or_warn().map(drop).map_err(|refusal| {
@@ -276,12 +286,11 @@ impl<'a> Report<'a> {
             ))
             .hint("remove it, and add it again with --learner and the new URLs"),
             Risk::DuplicateUrl { owner, has_started } => {
-                let hint = match has_started {
-                    true => "`ekctl member list` shows the peer URLs",
-                    false => {
-                        "that member was added, and has not started; start it, or remove it by \
-                         that ID and repeat this command"
-                    }
+                let hint = if *has_started {
+                    "`ekctl member list` shows the peer URLs"
+                } else {
+                    "that member was added, and has not started; start it, or remove it by \
+                     that ID and repeat this command"
                 };
                 Diagnostic::new(format!("{} already has that peer URL", single_line(owner)))
                     .hint(hint)

@@ -40,7 +40,7 @@ pub(super) fn explain(name: &str, args: &MovedArgs, context: &Context) -> Error 
     }
     let mut flags = Vec::new();
     for given in &context.given {
-        if !given.inherited || name == "status" && given.name == "write-out" {
+        if !given.inherited || (name == "status" && given.name == "write-out") {
             flags.extend(given.canonical());
         }
     }

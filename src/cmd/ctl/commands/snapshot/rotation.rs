@@ -13,7 +13,8 @@ use crate::cmd::ctl::session::Context;
 
 /// Fails if the arguments ask for a series of snapshots. `context` must be configured.
 pub(super) fn reject(args: &SaveArgs, path: &Path, context: &Context) -> Result<(), Error> {
-    let is_directory = path != "-" && path.is_dir() || path.as_os_str().as_bytes().ends_with(b"/");
+    let is_directory =
+        (path != "-" && path.is_dir()) || path.as_os_str().as_bytes().ends_with(b"/");
     if !is_directory && args.keep.is_none() {
         return Ok(());
     }

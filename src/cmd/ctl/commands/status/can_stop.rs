@@ -30,7 +30,8 @@ pub(super) fn run(
     let members = cluster.listed();
     let member = select(&members, wanted).map_err(|error| Error::with(Exit::BadArgs, error))?;
     let verdict = decide(&cluster, member);
-    let unchecked = cluster.unchecked_for_stop(member.id).describe().filter(|_| verdict.is_ok());
+    let unchecked =
+        if verdict.is_ok() { cluster.unchecked_for_stop(member.id).describe() } else { None };
     if let Some(unchecked) = &unchecked {
         warn(format!("not checked: {}", single_line(unchecked)));
     }
@@ -55,10 +56,11 @@ fn examine(
     let may_improve = |cluster: &Observation, id| {
         // A member that has only just started may not have served its metrics.
         let lacks_links = cluster.doubt_about_links(id).is_some();
+        if !cluster.can_stop(id) || (lacks_links && cluster.sees_links(id)) {
+            return true;
+        }
         let has_gaps = lacks_links || cluster.unchecked_for_stop(id).describe().is_some();
-        !cluster.can_stop(id)
-            || lacks_links && cluster.sees_links(id)
-            || has_gaps && !has_repeated.replace(true)
+        has_gaps && !has_repeated.replace(true)
     };
     let cluster = catch_up::repeat(until, check, |cluster| match cluster {
         Ok(cluster) => {
@@ -74,19 +76,23 @@ pub(in crate::cmd::ctl::commands) fn decide(
     cluster: &Observation,
     member: &Member,
 ) -> Result<String, Error> {
-    let (id, name) = (member.id, single_line(&display_name(member)));
+    let id = member.id;
+    let name = single_line(&display_name(member));
     let cannot_tell = |why: &str| {
         Error::new(format!("cannot tell whether {name} can stop: {}", single_line(why)))
     };
     let refuse = |why: &str| Error::new(format!("do not stop {name}: {}", single_line(why)));
-    let (others, quorum) = (cluster.ready_voters_except(id), cluster.quorum());
+    let others = cluster.ready_voters_except(id);
+    let quorum = cluster.quorum();
     let lagging = cluster.lagging_voters_except(id);
     let found =
         |voter| format!("found {}, and a quorum needs {quorum}", count(others as u64, voter));
-    let tally = match &lagging[..] {
-        _ if !cluster.has_leader => "no endpoint has a working leader".to_owned(),
-        [] => found("other running voter"),
-        _ => format!("{}; {}", found("other up-to-date voter"), catch_up::describe(&lagging)),
+    let tally = if !cluster.has_leader {
+        "no endpoint has a working leader".to_owned()
+    } else if lagging.is_empty() {
+        found("other running voter")
+    } else {
+        format!("{}; {}", found("other up-to-date voter"), catch_up::describe(&lagging))
     };
     if let Some(question) = cluster.doubt_about_links(id) {
         return Err(cannot_tell(&format!("it leads, and nothing shows {question}")));
@@ -111,10 +117,12 @@ pub(in crate::cmd::ctl::commands) fn decide(
         ))
         .hint("check the firewalls, routes and certificates between their peer URLs"));
     }
-    Err(refuse(&tally).hint(match others + lagging.len() >= quorum {
-        true => catch_up::advise(&lagging),
-        false => "`ekctl doctor` names any voter that is down; if none is, add a voter first",
-    }))
+    let hint = if others + lagging.len() >= quorum {
+        catch_up::advise(&lagging)
+    } else {
+        "`ekctl doctor` names any voter that is down; if none is, add a voter first"
+    };
+    Err(refuse(&tally).hint(hint))
 }
 
 fn to_json(
@@ -124,7 +132,7 @@ fn to_json(
     unchecked: Option<String>,
 ) -> Value {
     let id = member.id;
-    let doubt = cluster.doubt_about_others(id).filter(|_| !can_stop).map(str::to_owned);
+    let doubt = if can_stop { None } else { cluster.doubt_about_others(id).map(str::to_owned) };
     json!({
         "id": format!("{id:x}"),
         "name": member.name,

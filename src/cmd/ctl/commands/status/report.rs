@@ -62,9 +62,11 @@ impl Report<'_> {
         }];
         // Without any answer, the leader and the alarms are unknown too.
         let Some(revision) = overview.revision() else { return parts };
-        let absence =
-            if overview.roles.has_answering_voter { "no leader" } else { "leader unknown" };
-        parts.extend(overview.leader().is_none().then(|| failure(absence)));
+        if overview.leader().is_none() {
+            let absence =
+                if overview.roles.has_answering_voter { "no leader" } else { "leader unknown" };
+            parts.push(failure(absence));
+        }
         let follows = |member: &&MemberView| member.status().is_some_and(|it| it.leader != 0);
         let stalled = overview.members.iter().filter(follows).filter_map(|it| overview.stall(it));
         let stalled = stalled.count() as u64;
@@ -77,7 +79,9 @@ impl Report<'_> {
         }
         parts.push(format!("revision {revision}"));
         let alarms = overview.alarms();
-        parts.extend(alarms.is_empty().then(|| "no alarms".to_owned()));
+        if alarms.is_empty() {
+            parts.push("no alarms".to_owned());
+        }
         parts.extend(alarms.into_iter().map(|(alarm, id)| match id {
             0 => failure(&format!("{alarm} alarm")),
             _ => failure(&format!("{alarm} alarm on {}", self.name(id))),

@@ -162,9 +162,10 @@ impl Setting<'_> {
     }
 
     fn redact(&self, value: &str) -> String {
-        match self.kind != Kind::Flag || may_show_value(&self.name) {
-            true => Excerpt::new(value, Origin::Setting).to_string(),
-            false => "(hidden)".to_owned(),
+        if self.kind != Kind::Flag || may_show_value(&self.name) {
+            Excerpt::new(value, Origin::Setting).to_string()
+        } else {
+            "(hidden)".to_owned()
         }
     }
 

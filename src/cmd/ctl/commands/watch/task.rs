@@ -59,9 +59,10 @@ impl Task {
     }
 
     async fn follow(&mut self) -> Result<(), Stop> {
-        let mut watcher = match self.initial {
-            true => self.deliver_current().await?,
-            false => self.watch(self.request.start_revision).await?,
+        let mut watcher = if self.initial {
+            self.deliver_current().await?
+        } else {
+            self.watch(self.request.start_revision).await?
         };
         let mut has_warned = false;
         loop {
@@ -74,7 +75,8 @@ impl Task {
                 // Checking only between events lets the user's command and `--count` finish first.
                 () = self.reader.gone() => return Err(Stop::ReaderGone),
             };
-            if !watcher.is_ordered() && !std::mem::replace(&mut has_warned, true) {
+            if !watcher.is_ordered() && !has_warned {
+                has_warned = true;
                 let text =
                     "through a gRPC proxy, the changes of different ranges can be out of order";
                 warn(
@@ -153,7 +155,7 @@ impl Task {
             response.events.truncate(*remaining);
             *remaining -= response.events.len();
         }
-        let for_command = (!self.command.is_empty()).then(|| response.clone());
+        let for_command = if self.command.is_empty() { None } else { Some(response.clone()) };
         self.print(Ok(response)).await;
         if let Some(response) = for_command {
             run_command(&self.command, response).await?;
