@@ -108,7 +108,8 @@ impl Backup {
         if unfinished.is_empty() {
             return Err(no_backup(root));
         }
-        let (root, names) = (root.display(), unfinished.join(", "));
+        let root = root.display();
+        let names = unfinished.join(", ");
         Err(Error::invalid(format!("found no backup at {root}, only the unfinished {names}")))
     }
 
@@ -257,7 +258,7 @@ impl Backup {
             return Ok(false);
         }
         let current = Chain::load(store.clone(), name.clone(), *number)?;
-        Ok(current.is_pruned() || current.head.is_none() && !current.is_unreadable)
+        Ok(current.is_pruned() || (current.head.is_none() && !current.is_unreadable))
     }
 
     /// Adds the last restorable revision to an error about damage in the chain at `index`.

@@ -265,7 +265,7 @@ impl Chain {
             for (sequence, queue) in (0..=head.sequence).zip(queues.iter().cycle()) {
                 let file = queue.recv().expect("each thread sends its whole share")?;
                 if file.header.link != link
-                    || sequence == head.sequence && file.head.link != head.link
+                    || (sequence == head.sequence && file.head.link != head.link)
                 {
                     return Err(misplaced(&changes_name(&self.name, sequence)));
                 }
@@ -301,8 +301,9 @@ impl Chain {
     /// Checks the snapshot. Without the key, it compares the digest of the encrypted file.
     fn check_snapshot(&self, progress: OnProgress<'_>) -> Result<(), Error> {
         let origin = &self.head()?.origin;
-        let Some(encryption) = origin.encryption.as_ref().filter(|_| self.is_locked()) else {
-            return self.copy_snapshot(&mut io::sink(), progress);
+        let encryption = match &origin.encryption {
+            Some(encryption) if self.is_locked() => encryption,
+            _ => return self.copy_snapshot(&mut io::sink(), progress),
         };
         let mut digest = Sha256::new();
         self.read_snapshot(false, progress, &mut |chunk| {
@@ -323,7 +324,8 @@ impl Chain {
         let name = self.head()?.origin.snapshot_name();
         let stored = self.store.open(&name).map_err(|error| self.confine(error))?;
         let (stored, _) = stored.ok_or_else(|| missing(&name))?;
-        let (bytes, failure) = (Cell::new(0), Cell::new(None));
+        let bytes = Cell::new(0);
+        let failure = Cell::new(None);
         let explain = |_| match failure.take() {
             Some(error) => self.confine(Error::io(&name)(error)),
             None => corrupt(&name),

@@ -324,20 +324,27 @@ pub(super) fn corrupt(name: &str) -> Error {
 pub(super) fn split<'a>(name: &str, file: &'a [u8]) -> Result<Frame<'a>, Error> {
     let damaged = || corrupt(name);
     let (content, digest) = file.split_last_chunk::<DIGEST_LENGTH>().ok_or_else(damaged)?;
-    let rest = content.strip_prefix(MAGIC).filter(|_| Sha256::digest(content)[..] == digest[..]);
-    let (version, rest) = rest.and_then(<[u8]>::split_first_chunk).ok_or_else(damaged)?;
-    let version = u32::from_be_bytes(*version);
-    match split_content(rest) {
-        Some(frame) if frame.header.version() == version => Ok(frame),
-        _ if version == PLAIN_VERSION => Err(damaged()),
-        _ => Err(Error::invalid(
-            Diagnostic::new(format!(
-                "{name} has format version {version}, and this release reads version \
-                 {PLAIN_VERSION} and the encrypted chains of version {ENCRYPTED_VERSION}"
-            ))
-            .hint("upgrade etcdkit"),
-        )),
+    let rest = content.strip_prefix(MAGIC).ok_or_else(damaged)?;
+    if Sha256::digest(content)[..] != digest[..] {
+        return Err(damaged());
     }
+    let (version, rest) = rest.split_first_chunk().ok_or_else(damaged)?;
+    let version = u32::from_be_bytes(*version);
+    if let Some(frame) = split_content(rest)
+        && frame.header.version() == version
+    {
+        return Ok(frame);
+    }
+    if version == PLAIN_VERSION {
+        return Err(damaged());
+    }
+    Err(Error::invalid(
+        Diagnostic::new(format!(
+            "{name} has format version {version}, and this release reads version \
+             {PLAIN_VERSION} and the encrypted chains of version {ENCRYPTED_VERSION}"
+        ))
+        .hint("upgrade etcdkit"),
+    ))
 }
 
 fn split_content(content: &[u8]) -> Option<Frame<'_>> {
@@ -361,7 +368,7 @@ pub(super) fn decode(name: &str, file: &[u8]) -> Result<(Header, Rows), Error> {
 /// Returns `None` if the header does not declare such rows.
 pub(super) fn with_rows(header: Header, compressed: Vec<u8>) -> Option<(Header, Rows)> {
     let has_rows = !compressed.is_empty();
-    if has_rows != (header.rows_length > 0) || has_rows && header.kind != kind::CHANGES {
+    if has_rows != (header.rows_length > 0) || (has_rows && header.kind != kind::CHANGES) {
         return None;
     }
     let rows = Rows::new(compressed, header.rows_length);
@@ -385,7 +392,7 @@ pub(super) fn new_chain_name(number: u64) -> String {
 pub(super) fn chain_number(name: &str) -> Option<u64> {
     let (number, random) = name.strip_prefix("chain-")?.split_once('-')?;
     let is_random = random.len() == 8 && random.bytes().all(|byte| byte.is_ascii_hexdigit());
-    decimal(number, 8).filter(|_| is_random)
+    if is_random { decimal(number, 8) } else { None }
 }
 
 pub(super) fn changes_name(chain: &str, sequence: u64) -> String {
@@ -398,5 +405,8 @@ pub(super) fn changes_number(name: &str) -> Option<u64> {
 }
 
 fn decimal(text: &str, width: usize) -> Option<u64> {
-    text.parse().ok().filter(|_| text.len() == width && !text.starts_with('+'))
+    if text.len() != width || text.starts_with('+') {
+        return None;
+    }
+    text.parse().ok()
 }

@@ -9,6 +9,7 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use super::catalog::chain_in;
+use super::chain::Chain;
 use super::format::{LATEST, chain_number};
 use super::{
     Backup, BackupTime, Environment, Error, Keyring, OnProgress, RemoteFile, RestoreOptions,
@@ -49,17 +50,11 @@ impl Choice {
         if chain.head()?.origin.revision > self.revision {
             return Ok(None);
         }
-        let fetch = |directory: &Path| {
-            let path = directory.join("snapshot.db");
-            let mut file = AtomicFile::create(&path).map_err(Error::io(path.display()))?;
-            chain.copy_snapshot(&mut file, &|_, _| {})?;
-            file.rename().map_err(Error::io(path.display()))?;
-            Ok((path, Vec::new()))
-        };
         let name = format!("the snapshot in {}", self.location.display());
         let proceed = |_, _| ControlFlow::Continue(());
         let input = input::open_fetched(name.as_ref(), options, &proceed, &mut |directory| {
-            fetch(directory).map_err(|error: Error| error.diagnostic())
+            let path = unpack_snapshot(&chain, directory).map_err(|error| error.diagnostic())?;
+            Ok((path, Vec::new()))
         });
         input.map(Some).map_err(|error| Error::invalid(error.to_string()))
     }
@@ -89,25 +84,11 @@ pub(crate) fn open_input(
     let progress = |done, total| progress(done, Some(total));
     let mut choice = None;
     let mut fetch = |directory: &Path| {
-        let open = || Backup::open(location, None, environment);
-        let backup = match download(path, directory, options, environment, &progress) {
-            // Some services answer for a folder as if it were an empty object.
-            Ok(Some(file)) if file.metadata().is_ok_and(|it| it.len() == 0) => match open() {
-                Ok(backup) => {
-                    std::fs::remove_file(&file).map_err(Error::io(file.display()))?;
-                    backup
-                }
-                Err(error) if error.is_permanent() => return Ok((file, Vec::new())),
-                Err(error) => return Err(error),
-            },
-            Ok(Some(file)) => return Ok((file, Vec::new())),
-            Ok(None) => open()?,
-            // Keys that are limited to PATH/* may not ask whether the object PATH exists.
-            Err(denial) if denial.io_kind() == Some(io::ErrorKind::PermissionDenied) => {
-                open().map_err(|error| if error.is_permanent() { denial } else { error })?
-            }
-            Err(error) => return Err(error),
-        };
+        let backup =
+            match download_or_open(path, location, directory, options, environment, &progress)? {
+                FileOrBackup::File(file) => return Ok((file, Vec::new())),
+                FileOrBackup::Backup(backup) => backup,
+            };
         let target = suffix.map_or(Ok(Target::Latest), parse_target)?;
         let file = directory.join("snapshot.db");
         let keyring = Keyring::for_reading(options.identities.clone());
@@ -127,14 +108,62 @@ pub(crate) fn open_input(
     Ok((input, choice))
 }
 
+enum FileOrBackup {
+    File(PathBuf),
+    Backup(Box<Backup>),
+}
+
+/// Downloads the object at `path` into `directory`, or else opens the backup at `location`.
+fn download_or_open(
+    path: &Path,
+    location: &Path,
+    directory: &Path,
+    options: &Options,
+    environment: &Environment,
+    progress: OnProgress<'_>,
+) -> Result<FileOrBackup, Error> {
+    let open = || Backup::open(location, None, environment);
+    let backup = match download(path, directory, options, environment, progress) {
+        // Some services answer for a folder as if it were an empty object.
+        Ok(Some(file)) if file.metadata().is_ok_and(|it| it.len() == 0) => match open() {
+            Ok(backup) => {
+                std::fs::remove_file(&file).map_err(Error::io(file.display()))?;
+                backup
+            }
+            Err(error) if error.is_permanent() => return Ok(FileOrBackup::File(file)),
+            Err(error) => return Err(error),
+        },
+        Ok(Some(file)) => return Ok(FileOrBackup::File(file)),
+        Ok(None) => open()?,
+        // Keys that are limited to PATH/* may not ask whether the object PATH exists.
+        Err(denial) if denial.io_kind() == Some(io::ErrorKind::PermissionDenied) => {
+            open().map_err(|error| if error.is_permanent() { denial } else { error })?
+        }
+        Err(error) => return Err(error),
+    };
+    Ok(FileOrBackup::Backup(Box::new(backup)))
+}
+
+/// Writes the snapshot of `chain` into `directory`, and returns its path.
+fn unpack_snapshot(chain: &Chain, directory: &Path) -> Result<PathBuf, Error> {
+    let path = directory.join("snapshot.db");
+    let mut file = AtomicFile::create(&path).map_err(Error::io(path.display()))?;
+    chain.copy_snapshot(&mut file, &|_, _| {})?;
+    file.rename().map_err(Error::io(path.display()))?;
+    Ok(path)
+}
+
 /// Splits off what follows the last `@`, unless that is part of a name.
 pub(crate) fn split_location(path: &Path) -> (&Path, Option<&str>) {
     let bytes = path.as_os_str().as_bytes();
-    let parts = bytes.iter().rposition(|byte| *byte == b'@').and_then(|at| {
-        let suffix = str::from_utf8(&bytes[at + 1..]).ok().filter(|text| !text.contains('/'))?;
-        Some((Path::new(OsStr::from_bytes(&bytes[..at])), Some(suffix)))
-    });
-    parts.filter(|_| !path.exists()).unwrap_or((path, None))
+    if let Some(at) = bytes.iter().rposition(|byte| *byte == b'@')
+        && let Ok(suffix) = str::from_utf8(&bytes[at + 1..])
+        && !suffix.contains('/')
+        && !path.exists()
+    {
+        return (Path::new(OsStr::from_bytes(&bytes[..at])), Some(suffix));
+    }
+    (path, None)
 }
 
 fn parse_target(text: &str) -> Result<Target, Error> {
@@ -149,10 +178,11 @@ fn parse_target(text: &str) -> Result<Target, Error> {
 
 /// Returns whether `path` is the directory of a continuous backup.
 pub(crate) fn is_backup(path: &Path) -> bool {
+    let Ok(entries) = path.read_dir() else { return false };
     // A data directory keeps its meaning if someone stores a backup inside it.
-    let Some(entries) = path.read_dir().ok().filter(|_| !path.join(layout::MEMBER).exists()) else {
+    if path.join(layout::MEMBER).exists() {
         return false;
-    };
+    }
     let mut names = entries.filter_map(|entry| entry.ok()?.file_name().into_string().ok());
     chain_in(path).is_some() || names.any(|name| name == LATEST || chain_number(&name).is_some())
 }

@@ -32,10 +32,13 @@ impl Backup {
         // It also gives up when it stops, or when another process extends the previous chain.
         let Some(began) = leftover.head.as_ref().map(|head| &head.state) else { return false };
         // A state with a revision would describe this chain, and not the previous one.
-        let writers = began.writer.filter(|_| began.revision == 0).zip(end.state.writer);
+        if began.revision != 0 {
+            return false;
+        }
+        let (Some(writer), Some(last)) = (began.writer, end.state.writer) else { return false };
         leftover.number == newest.number + 1
             && end.state.time > began.time
-            && writers.is_some_and(|(writer, last)| last.id != writer.id || !last.is_running)
+            && (last.id != writer.id || !last.is_running)
     }
 
     pub(super) fn unfinished(&self) -> Result<Vec<Unfinished>, Error> {
@@ -47,7 +50,8 @@ impl Backup {
                 Err(error) if error.is_permanent() => (0, None),
                 described => described?,
             };
-            let (name, abandoned) = (chain.name.clone(), self.is_abandoned(chain));
+            let name = chain.name.clone();
+            let abandoned = self.is_abandoned(chain);
             all.push(Unfinished { name, size_bytes, encrypted, abandoned });
         }
         Ok(all)

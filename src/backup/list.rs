@@ -108,7 +108,8 @@ impl Listing {
         extent: Extent,
         hashes: Option<Hashes>,
     ) -> &mut ChainSummary {
-        let (name, size_bytes) = (chain.name.clone(), chain.bytes());
+        let name = chain.name.clone();
+        let size_bytes = chain.bytes();
         let mut summary = ChainSummary { name, size_bytes, hashes, ..ChainSummary::default() };
         summary.follows_pruned = chain.follows_pruned;
         summary.encrypted = chain.is_encrypted();
@@ -120,8 +121,11 @@ impl Listing {
             summary.cluster_id = format!("{:x}", head.origin.cluster_id);
         }
         if let Some(head) = &extent.intact {
-            let last = self.last_revision().filter(|_| !chain.follows_pruned);
-            summary.gap_before = last.and_then(|last| head.origin.gap_after(last));
+            if !chain.follows_pruned
+                && let Some(last) = self.last_revision()
+            {
+                summary.gap_before = head.origin.gap_after(last);
+            }
             summary.oldest_revision = Some(head.origin.oldest());
             summary.restorable = Some(Range {
                 first_revision: head.origin.revision,
@@ -160,15 +164,19 @@ impl Listing {
         }
         // A release that stored no incidents still left their traces.
         let times = self.chains.iter().flat_map(|chain| &chain.restorable);
-        let previous = self.last_revision().zip(times.last()).map(|(revision, range)| State {
-            revision,
-            time: range.last_time.0,
-            ..State::default()
-        });
-        let previous = previous.filter(|_| !follows_pruned);
+        let previous = if !follows_pruned
+            && let Some(revision) = self.last_revision()
+            && let Some(range) = times.last()
+        {
+            Some(State { revision, time: range.last_time.0, ..State::default() })
+        } else {
+            None
+        };
         let implied = Incident::at_start(&head.origin, previous.as_ref());
         // A recorder can fill a gap from its buffer after another one has reported it.
-        if let Some(previous) = previous.filter(|_| head.state.has_gap_before(&head.origin.name)) {
+        if let Some(previous) = previous
+            && head.state.has_gap_before(&head.origin.name)
+        {
             self.gap_starts.push((head.origin.name.clone(), previous.revision));
         }
         let mut state = head.state.clone();

@@ -41,13 +41,14 @@ pub(super) fn displacement(
         incident.kind == kind::HISTORY_CHANGED
             && format::chain_number(&incident.chain) > format::chain_number(&note.origin.name)
     });
-    Ok((!is_settled).then(|| {
-        format!(
-            "another cluster is recorded here, although the original one was still running at \
-             {}; stop the wrong recorder, or remove {DISPLACED} if the change is intended",
-            BackupTime(note.origin.time)
-        )
-    }))
+    if is_settled {
+        return Ok(None);
+    }
+    Ok(Some(format!(
+        "another cluster is recorded here, although the original one was still running at {}; stop \
+         the wrong recorder, or remove {DISPLACED} if the change is intended",
+        BackupTime(note.origin.time)
+    )))
 }
 
 /// Checks only that the snapshot, the first change file and the last one are present.

@@ -139,7 +139,7 @@ pub(super) fn own_files(chain: &Chain) -> Result<BTreeMap<String, u64>, Error> {
             (Some(sequence), Some(head)) if sequence <= head.sequence => true,
             (Some(sequence), _) => finding(chain.file(sequence))?.is_ok(),
             (None, head) => {
-                is_snapshot(&name) || name == HEAD && head.is_some() || is_partial(&name)
+                is_snapshot(&name) || (name == HEAD && head.is_some()) || is_partial(&name)
             }
         };
         if is_own {
@@ -166,9 +166,10 @@ fn remove(chain: &Chain, mut files: BTreeMap<String, u64>) -> Result<(), Error> 
     store.remove(name, &[PROBE.to_owned()])?;
     let head_name = format!("{name}/{HEAD}");
     // An encrypted head cannot be written again without the key.
-    let original = match chain.is_encrypted() {
-        true => store.read(&head_name)?.unwrap_or_default(),
-        false => head.to_file(&[]),
+    let original = if chain.is_encrypted() {
+        store.read(&head_name)?.unwrap_or_default()
+    } else {
+        head.to_file(&[])
     };
     let marker = Header { sequence: head.sequence, ..Header::naming(kind::PRUNED, name) };
     unless_full(store.write(&head_name, &mut &marker.to_file(&[])[..]))?;

@@ -85,9 +85,13 @@ impl Backup {
             first = 0;
         }
         let latest = plan.kept[furthest].head.as_ref();
-        let protected = match latest.filter(|_| retention.earlier_histories && first > 0) {
-            Some(latest) => last_of_histories(&plan.kept, first, latest, retention, progress)?,
-            None => Vec::new(),
+        let protected = if retention.earlier_histories
+            && first > 0
+            && let Some(latest) = latest
+        {
+            last_of_histories(&plan.kept, first, latest, retention, progress)?
+        } else {
+            Vec::new()
         };
         for (index, chain) in plan.kept.drain(..first).enumerate() {
             if protected.contains(&index) {
@@ -199,13 +203,14 @@ fn first_needed(chains: &[&Chain], since: BackupTime, retention: Retention) -> u
 fn was_recently_replaced(chain: &Chain, later: &[&Chain], retention: Retention) -> bool {
     let next = later.iter().find_map(|next| Some((next.number, next.head.as_ref()?)));
     let (Some(head), Some((number, next))) = (&chain.head, next) else { return false };
-    let is_replaced = match &*next.origin.reason {
+    let is_replaced = if number > chain.number + 1 {
         // An earlier prune has kept `chain`, and has removed the successor that had the reason.
-        _ if number > chain.number + 1 => true,
-        reason::HISTORY_CHANGED => true,
+        true
+    } else if next.origin.reason == reason::UNVERIFIED {
         // If a cluster rewrites all keys between two runs, no run can be verified.
-        reason::UNVERIFIED => head.origin.reason != reason::UNVERIFIED,
-        _ => false,
+        head.origin.reason != reason::UNVERIFIED
+    } else {
+        next.origin.reason == reason::HISTORY_CHANGED
     };
     let end = head.state.time;
     is_replaced

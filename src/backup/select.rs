@@ -186,8 +186,11 @@ impl Backup {
         }
         let chain = &self.chains[selection.index];
         let revision = selection.point.revision;
-        let is_after_end = time.0 > head.state.time.max(chain.head()?.state.time);
-        let problem = match self.chains.get(index + 1).filter(|_| is_after_end) {
+        let end = BackupTime(head.state.time.max(chain.head()?.state.time));
+        if time.0 <= end.0 {
+            return Ok(selection);
+        }
+        let problem = match self.chains.get(index + 1) {
             Some(next) if next.follows_pruned => format!("the chains for {time} were pruned"),
             Some(Chain { head: Some(next), .. }) => match next.origin.gap_after(revision) {
                 Some([first, last]) => {
@@ -195,8 +198,8 @@ impl Backup {
                 }
                 None => return Ok(selection),
             },
-            None if is_after_end => {
-                let end = BackupTime(head.state.time.max(chain.head()?.state.time));
+            Some(_) => return Ok(selection),
+            None => {
                 let text = format!(
                     "{time} is after the backup ends at {end}; the last restorable revision is \
                      {revision}"
@@ -204,7 +207,6 @@ impl Backup {
                 let hint = "for the latest state, leave out the time";
                 return Err(Error::invalid(Diagnostic::new(text).hint(hint)));
             }
-            _ => return Ok(selection),
         };
         Err(Error::invalid(with_last_restorable(&problem, chain, revision)))
     }
@@ -215,17 +217,19 @@ impl Backup {
         let revision = last.revision;
         let seen = BackupTime(last.time);
         let imprecision = match next {
-            Some(next) => (next.catch_up && next.revision > revision && seen < time).then(|| {
+            Some(next) if next.catch_up && next.revision > revision && seen < time => {
                 let (first, last) = (revision + 1, next.revision);
-                let which = match first == last {
-                    true => format!("whether revision {first} was"),
-                    false => format!("which of revisions {first} to {last} were"),
+                let which = if first == last {
+                    format!("whether revision {first} was")
+                } else {
+                    format!("which of revisions {first} to {last} were")
                 };
-                format!(
+                Some(format!(
                     "the time is imprecise: the backup was catching up, and cannot tell {which} \
                      written by {time}"
-                )
-            }),
+                ))
+            }
+            Some(_) => None,
             None => {
                 self.end_of(index)?;
                 Some(format!(

@@ -58,7 +58,10 @@ fn parse_age(text: &str) -> Result<Option<Duration>, String> {
         None => word.to_owned(),
     };
     let text: String = text.split_whitespace().map(digits).collect();
-    duration::parse(&text).ok().map(|_| duration::parse_age(&text)).transpose()
+    if duration::parse(&text).is_err() {
+        return Ok(None);
+    }
+    duration::parse_age(&text).map(Some)
 }
 
 impl fmt::Display for BackupTime {

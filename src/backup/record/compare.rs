@@ -149,9 +149,11 @@ impl<'a> Comparison<'a> {
         member: &impl Member,
         &Evidence { revision, ref data }: &Evidence,
     ) -> Result<bool, Error> {
+        // The member may differ from the snapshot in the revisions between the two.
+        if revision < self.head.origin.revision {
+            return Ok(false);
+        }
         Ok(match data {
-            // The member may differ from the snapshot in the revisions between the two.
-            _ if revision < self.head.origin.revision => false,
             Data::Confirmed => true,
             Data::Unhashed => match self.compare_sample(member).await {
                 Ok(verdict) => verdict.is_none_or(|verdict| verdict == Match::Same),

@@ -100,7 +100,8 @@ impl Recorder {
             delay = (delay + Duration::from_secs(1)).min(MAX_UPLOAD_DELAY);
             let source = Reporting::new(&file, self.status.clone());
             let source = source.map_err(Error::buffer(&self.settings.temporary))?;
-            let (keyring, name) = (self.keyring.clone(), name.clone());
+            let keyring = self.keyring.clone();
+            let name = name.clone();
             self.blocking(move |store| keyring.write_snapshot(&**store, &name, source)).await
         };
         let (snapshot_bytes, encryption) = match plan.predecessor {
@@ -128,8 +129,14 @@ impl Recorder {
             self.create_file(sealed.clone()).await
         })
         .await?;
-        let Header { origin, state, .. } = &sealed.head;
-        let writer = plan.predecessor.head().and_then(|head| head.state.writer);
+        self.report_gaps(&sealed.head, &plan.predecessor);
+        Ok(sealed.head.clone())
+    }
+
+    /// Reports the gaps before the chain that begins with `first`.
+    fn report_gaps(&self, first: &Header, predecessor: &Predecessor) {
+        let Header { origin, state, .. } = first;
+        let writer = predecessor.head().and_then(|head| head.state.writer);
         let has_writer_died = writer.is_some_and(|writer| writer.is_running);
         for gap in state.incidents.iter().filter(|it| it.is_gap_before(&origin.name)) {
             let gap = IncidentSummary::from(gap);
@@ -139,7 +146,6 @@ impl Recorder {
                 self.status.warn(format_args!("the backup has a gap: {gap}"));
             }
         }
-        Ok(sealed.head.clone())
     }
 
     /// Compares the member of a snapshot with the other endpoints, and returns the snapshot's hash.

@@ -90,12 +90,14 @@ impl Part {
 
     /// Adds this part to the chain that ends with `head`, without the revisions that it already has.
     pub(super) fn seal(&self, head: &Header, keyring: &Keyring) -> Result<Sealed, Error> {
-        let (source, stored) = (&self.header, head.state.revision);
+        let source = &self.header;
+        let stored = head.state.revision;
         let rows = match self.first_after(stored) {
             Some((first, offset)) if first == stored + 1 => &self.rows[offset..],
             None if self.last_revision() <= stored => &[],
             _ => {
-                let (chain, next) = (&head.origin.name, stored + 1);
+                let chain = &head.origin.name;
+                let next = stored + 1;
                 return Err(Error::damaged(format!(
                     "the changes for {chain} lack revision {next}"
                 )));
@@ -121,7 +123,8 @@ impl Part {
             Some(_) => (state.hash, state.rows_crc) = (hash, source.state.rows_crc),
             None => state.rows_crc = crc32c::crc32c_append(state.rows_crc, rows),
         }
-        let (kind, sequence) = (kind::CHANGES, sequence + 1);
+        let kind = kind::CHANGES;
+        let sequence = sequence + 1;
         let header =
             Header { kind, origin, sequence, link, state, marks, rows_length, ..source.clone() };
         Sealed::new(&header, rows, keyring)

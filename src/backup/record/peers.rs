@@ -41,7 +41,9 @@ pub(super) async fn is_outvoted<C: Cluster>(cluster: &C, vote: &Vote, member: &C
     let mut checks: FuturesUnordered<_> = winners.into_iter().map(is_separate).collect();
     let mut separate = 0;
     while separate < needed && separate + checks.len() >= needed {
-        separate += usize::from(matches!(checks.next().await, Some(Ok(true))));
+        if matches!(checks.next().await, Some(Ok(true))) {
+            separate += 1;
+        }
     }
     separate >= needed
 }

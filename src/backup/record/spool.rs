@@ -84,7 +84,8 @@ impl<M: Clone> Spool<M> {
             Some(file) => file.clone(),
             None => self.file.insert(tempfile::tempfile_in(&self.directory)?.into()).clone(),
         };
-        let (content, offset) = (part.encode_to_vec(), self.file_size);
+        let content = part.encode_to_vec();
+        let offset = self.file_size;
         file.write_all_at(&content, offset)?;
         self.file_size += content.len() as u64;
         Ok(Slot::Disk { file, offset, length: content.len() })
@@ -108,7 +109,9 @@ impl<M: Clone> Spool<M> {
     pub(super) fn pop(&mut self) {
         self.slots.pop_front();
         if self.is_empty() {
-            (self.file, self.file_size, self.has_failed) = (None, 0, false);
+            self.file = None;
+            self.file_size = 0;
+            self.has_failed = false;
         }
     }
 }

@@ -33,7 +33,9 @@ impl Lead {
     fn observe(&mut self, confirmed: Mark, own_revision: i64) -> bool {
         match self.behind {
             Some(last) if last.revision == confirmed.revision => {
-                self.repeats += u32::from(confirmed.time > last.time);
+                if confirmed.time > last.time {
+                    self.repeats += 1;
+                }
             }
             _ => self.repeats = 0,
         }

@@ -207,7 +207,8 @@ impl Status {
 
     pub(super) fn session_ended(&self) {
         let mut facts = self.facts();
-        (facts.watch, facts.received) = (None, None);
+        facts.watch = None;
+        facts.received = None;
     }
 
     pub(super) fn failed(&self, part: Failure, error: &Error) {
@@ -256,7 +257,7 @@ impl Status {
             _ => incident.is_since(now.minus(settings.incident_period)),
         });
         problems.extend(recent.map(ToString::to_string));
-        let last_prune = facts.last_prune.as_ref().filter(|_| facts.role != Role::Standby);
+        let last_prune = if facts.role == Role::Standby { None } else { facts.last_prune.as_ref() };
         if let Some(Err(cause)) = last_prune {
             problems.push(format!("pruning failed: {cause}"));
         }

@@ -95,21 +95,24 @@ impl<C: Cluster> Survey<'_, C> {
         let is_damaged =
             newest.end_problem.is_some() || matches!(comparison.obstacle, Some(Error::Damaged(_)));
         let mut history = None;
-        let reason = match verdict {
-            Match::Different => reason::HISTORY_CHANGED,
-            _ if is_damaged => self.report_damage(newest.end_problem.as_deref()),
-            Match::Same => {
-                history = Some(end.origin.history.clone());
-                match self.claim(&member, &newest).await? {
-                    Some(obstacle) => obstacle,
-                    None => {
-                        let start = Start::Extend(newest.head()?.clone().into());
-                        return Ok(Decision::Record(member, start));
+        let reason = if is_damaged && verdict != Match::Different {
+            self.report_damage(newest.end_problem.as_deref())
+        } else {
+            match verdict {
+                Match::Different => reason::HISTORY_CHANGED,
+                Match::Same => {
+                    history = Some(end.origin.history.clone());
+                    match self.claim(&member, &newest).await? {
+                        Some(obstacle) => obstacle,
+                        None => {
+                            let start = Start::Extend(newest.head()?.clone().into());
+                            return Ok(Decision::Record(member, start));
+                        }
                     }
                 }
+                Match::Plausible => reason::COMPACTED,
+                Match::Compacted | Match::Unverified => reason::UNVERIFIED,
             }
-            Match::Plausible => reason::COMPACTED,
-            Match::Compacted | Match::Unverified => reason::UNVERIFIED,
         };
         if history.is_none() && recorder.has_live_writer(&end, Patience::Full).await? {
             return Err(Error::Conflict);
@@ -186,7 +189,8 @@ impl<C: Cluster> Survey<'_, C> {
                     return Err(error);
                 }
                 // Only the winning cluster's own rejection of the user is final.
-                Err(error) => failure = failure.or(Some(error).filter(|it| !rejects_user(it))),
+                Err(error) if rejects_user(&error) => {}
+                Err(error) => failure = failure.or(Some(error)),
             }
         }
         let total = vote.endpoints.len();

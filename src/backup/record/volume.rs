@@ -53,18 +53,11 @@ impl Recorder {
     pub(super) async fn wait_for_volume(&self) -> Result<bool, Error> {
         let Some(own) = self.status.head() else { return Ok(false) };
         let Volume { lost_at, former_head } = &self.volume;
-        let (since, mut failures) = (lost_at.get().unwrap_or_else(Instant::now), 0);
+        let since = lost_at.get().unwrap_or_else(Instant::now);
+        let mut failures = 0;
         while !self.settings.once && since.elapsed() < MISSING_VOLUME_TIMEOUT {
             let heads = [Some(own.clone()), former_head.borrow().clone()];
-            let is_mounted = move |store: &Arc<dyn Store>| {
-                for head in heads.iter().flatten() {
-                    if has_chain(&**store, head)? || has_successor(store, head)? {
-                        return Ok(true);
-                    }
-                }
-                Ok(false)
-            };
-            if self.request(is_mounted).await? {
+            if self.request(move |store| is_mounted(store, &heads)).await? {
                 return Ok(lost_at.take().is_some());
             }
             lost_at.set(Some(since));
@@ -93,20 +86,31 @@ pub(super) fn ends_before(store: &dyn Store, head: &Header) -> Result<bool, Erro
         && store.open(&changes_name(name, head.sequence))?.is_none())
 }
 
+/// Returns whether `store` has the chain of one of the `heads`, or its successor.
+fn is_mounted(store: &Arc<dyn Store>, heads: &[Option<Header>]) -> Result<bool, Error> {
+    for head in heads.iter().flatten() {
+        if has_chain(&**store, head)? || has_successor(store, head)? {
+            return Ok(true);
+        }
+    }
+    Ok(false)
+}
+
 /// Returns whether another writer has continued the backup after `head`, and pruned its chain.
 fn has_successor(store: &Arc<dyn Store>, head: &Header) -> Result<bool, Error> {
     // An old copy still has the chain, and another writer can continue that copy too.
     if ends_before(&**store, head)? {
         return Ok(false);
     }
-    let (own, number) = (&head.origin, chain_number(&head.origin.name));
+    let own = &head.origin;
+    let number = chain_number(&own.name);
     let chains = Backup::load(store)?.chains;
     let later =
         chains.iter().filter(|chain| Some(chain.number) >= number && chain.name != own.name);
-    Ok(later.flat_map(|chain| &chain.head).next().is_some_and(|Header { origin, .. }| {
-        // A history is named after its first chain.
-        let is_new_history =
-            chain_number(&origin.history) > number && origin.time > head.state.time;
-        origin.history == own.history || is_new_history
-    }))
+    let Some(Header { origin, .. }) = later.flat_map(|chain| &chain.head).next() else {
+        return Ok(false);
+    };
+    // A history is named after its first chain.
+    let is_new_history = chain_number(&origin.history) > number && origin.time > head.state.time;
+    Ok(origin.history == own.history || is_new_history)
 }

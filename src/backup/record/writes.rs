@@ -165,7 +165,8 @@ impl Recorder {
         self.retry(async || {
             head.end_incidents(self.now());
             let chain = head.origin.name.clone();
-            let (name, next) = (chain.clone(), changes_name(&chain, head.sequence + 1));
+            let name = chain.clone();
+            let next = changes_name(&chain, head.sequence + 1);
             let own = self.chain_of(head)?;
             // Another process can take the chain over between two attempts, or prune it as abandoned.
             let is_superseded = move |store: &Arc<dyn Store>| {
@@ -201,7 +202,7 @@ impl Recorder {
 fn has_rival(store: &dyn Store, chain: &str, is_new: bool) -> Result<bool, Error> {
     for name in store.list("")?.keys().map(String::as_str) {
         if chain_number(name) >= chain_number(chain)
-            && (name > chain || is_new && name != chain)
+            && (name > chain || (is_new && name != chain))
             && is_finished(store, name)?
         {
             return Ok(true);

@@ -73,7 +73,8 @@ impl Backup {
         };
         let (mut output, mut file) = create("db")?;
         let min_ttl = options.min_lease_ttl.as_secs().min(MAX_TTL).cast_signed();
-        let (point, history) = (selection.point, options.history);
+        let point = selection.point;
+        let history = options.history;
         let request = Request { chain, point, min_lease_ttl: min_ttl, history };
         let replayed = match database::write(&request, &file, progress) {
             Err(Error::Compacted(revision)) => return self.reject_revision(revision),
@@ -125,7 +126,8 @@ impl Backup {
         }));
         if target == Target::Latest
             && let [.., previous, _] = &self.chains[..]
-            && let Some(problem) = previous.end_problem.as_ref().filter(|_| previous.is_unreadable)
+            && previous.is_unreadable
+            && let Some(problem) = &previous.end_problem
         {
             warnings.push(format!("the previous chain was not checked for later data: {problem}"));
         }

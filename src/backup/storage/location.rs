@@ -66,8 +66,11 @@ pub(crate) struct RemoteFile(Arc<dyn Store>);
 impl RemoteFile {
     /// Returns `None` if the URL names a bucket or ends with a slash.
     pub(crate) fn new(url: &Path, environment: &Environment) -> Result<Option<Self>, Error> {
-        let has_name = |(_, rest): (&str, &str)| rest.contains('/') && !rest.ends_with('/');
-        split_url(url).is_some_and(has_name).then(|| open(url, environment).map(Self)).transpose()
+        let Some((_, rest)) = split_url(url) else { return Ok(None) };
+        if !rest.contains('/') || rest.ends_with('/') {
+            return Ok(None);
+        }
+        Ok(Some(Self(open(url, environment)?)))
     }
 
     pub(crate) fn download(&self) -> Result<Option<Download>, Error> {

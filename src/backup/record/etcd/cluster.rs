@@ -56,8 +56,13 @@ fn classify(candidate: Candidate) -> (String, Standing) {
     let standing = match candidate.standing {
         choice::Standing::Current => Standing::Current,
         choice::Standing::Silent | choice::Standing::Unreachable(_) => Standing::Silent,
-        _ if candidate.is_in_cluster() => Standing::Responding,
-        _ => Standing::Outvoted,
+        _ => {
+            if candidate.is_in_cluster() {
+                Standing::Responding
+            } else {
+                Standing::Outvoted
+            }
+        }
     };
     (candidate.endpoint, standing)
 }

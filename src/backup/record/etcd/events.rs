@@ -117,7 +117,8 @@ impl Reader<'_> {
 
     /// Chooses how to receive the response that was too large.
     async fn choose_delivery(&self) -> Result<Delivery, Error> {
-        let (member, before) = (self.member, self.assembler.revision);
+        let member = self.member;
+        let before = self.assembler.revision;
         let after = member.revision().await?.min(before + RESPONSE_REVISIONS);
         if after <= before {
             // The response only repeated the revision at which the watch started.
@@ -165,7 +166,8 @@ impl Assembler {
     }
 
     fn take(&mut self, reply: WatchResponse) -> Result<Revisions, Error> {
-        let (first, mut rows) = (self.revision + 1, Vec::new());
+        let first = self.revision + 1;
+        let mut rows = Vec::new();
         if reply.compact_revision > 0 {
             return Err(Error::Compacted(first));
         }
@@ -203,7 +205,9 @@ impl Assembler {
     }
 
     fn complete(&mut self, rows: &mut Vec<KeyValue>) {
-        self.revision += i64::from(!self.partial.is_empty());
+        if !self.partial.is_empty() {
+            self.revision += 1;
+        }
         rows.append(&mut self.partial);
     }
 }

@@ -124,7 +124,8 @@ impl<'a, C: Cluster> Receiver<'a, C> {
 
     async fn reconnect(&mut self) {
         let Self { recorder, link, .. } = *self;
-        (self.hashing, self.voting) = (JoinSet::new(), JoinSet::new());
+        self.hashing = JoinSet::new();
+        self.voting = JoinSet::new();
         let (member, evidence) = loop {
             sleep(retry_delay(self.failures)).await;
             let found = search(recorder, self.cluster, &self.member, &self.batch.passed_on).await;
@@ -141,7 +142,8 @@ impl<'a, C: Cluster> Receiver<'a, C> {
         if let Some(hash) = evidence.hash() {
             self.batch.set_hash(hash);
         }
-        let (endpoint, revision) = (member.endpoint(), self.batch.revision);
+        let endpoint = member.endpoint();
+        let revision = self.batch.revision;
         recorder.status.note(&format!("following {endpoint} after revision {revision}"));
         recorder.status.set_watch(Ok(endpoint));
         self.push(Entry::Reconnected(member.clone(), evidence.into()));
@@ -153,7 +155,8 @@ impl<'a, C: Cluster> Receiver<'a, C> {
     }
 
     async fn follow(&mut self) -> Result<(), Error> {
-        let (link, member) = (self.link, self.member.clone());
+        let link = self.link;
+        let member = self.member.clone();
         self.probe(true).await?;
         let mut events = member.events(self.batch.revision).await?;
         let mut timer = pin!(sleep_until(Instant::now()));
@@ -213,7 +216,7 @@ impl<'a, C: Cluster> Receiver<'a, C> {
         let flush_at = self.link.requests.borrow().flush_at;
         let is_awaited = flush_at.is_some_and(|revision| revision <= self.batch.revision)
             || self.passed_on.elapsed() >= self.recorder.settings.interval;
-        self.is_full() || is_awaited && self.link.spool.borrow().is_empty()
+        self.is_full() || (is_awaited && self.link.spool.borrow().is_empty())
     }
 
     /// Takes all responses that have already arrived.
@@ -223,7 +226,8 @@ impl<'a, C: Cluster> Receiver<'a, C> {
         events: &mut Events<'_>,
     ) -> Result<(), Error> {
         let is_late = self.batch.lag() > 1 || self.probed.elapsed() > 2 * PROBE_INTERVAL;
-        let (mut next, size) = (Some(first), self.batch.rows.len());
+        let mut next = Some(first);
+        let size = self.batch.rows.len();
         while let Some(Ok(Revisions { rows, is_backlog })) = &next {
             if let Some(row) = rows.first()
                 && (*is_backlog || is_late)
@@ -329,7 +333,8 @@ impl<'a, C: Cluster> Receiver<'a, C> {
     fn request_hash_if_due(&mut self) {
         let is_due = self.hashed.elapsed() >= self.recorder.settings.hash_interval;
         if is_due && self.may_hash && self.hashing.is_empty() && self.batch.has_unhashed_rows() {
-            let (member, revision) = (self.member.clone(), self.batch.expect_hash());
+            let member = self.member.clone();
+            let revision = self.batch.expect_hash();
             self.hashing.spawn_local(async move { member.hash(revision).await });
             self.hashed = Instant::now();
         }

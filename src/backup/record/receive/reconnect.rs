@@ -26,7 +26,8 @@ pub(super) async fn search<C: Cluster>(
     // Members take turns, because one can fail alone.
     let current = vote.count(Standing::Current);
     vote.endpoints[..current].sort_by_key(|(it, _)| (**it <= *previous.endpoint(), it.clone()));
-    let (mut refusal, mut failure) = (None, vote.failure.take());
+    let mut refusal = None;
+    let mut failure = vote.failure.take();
     for (endpoint, _) in vote.endpoints.iter().filter(|(_, it)| *it != Standing::Silent) {
         match examine(recorder, cluster, &vote, endpoint, previous.cluster_id(), end).await {
             Ok(Search::Refused(error)) => refusal = refusal.or(Some(error)),

@@ -197,7 +197,8 @@ impl Cluster for FakeCluster {
     /// Like the client's vote, this cannot tell two histories with one cluster ID apart.
     async fn vote(&self) -> Vote {
         sleep(Duration::from_millis(50) + self.world.vote_delay.get()).await;
-        let (endpoints, histories) = (self.world.endpoints.borrow(), self.world.histories.borrow());
+        let endpoints = self.world.endpoints.borrow();
+        let histories = self.world.histories.borrow();
         let id_of = |at: &usize| Some(histories[endpoints[*at].history?].cluster_id);
         let ids: Vec<_> = self.endpoints.iter().filter_map(id_of).collect();
         let votes = |id: &u64| ids.iter().filter(|each| *each == id).count();
@@ -335,9 +336,12 @@ impl Member for FakeMember {
     async fn checksums(&self, revision: i64, changed_by: i64) -> Result<Option<Vec<u32>>, Error> {
         self.world.full_reads.update(|count| count + 1);
         self.scan(|history| {
+            if revision < history.compacted {
+                return None;
+            }
             let rows = history.keys(revision).into_iter();
             let rows = rows.filter(|row| row.mod_revision <= changed_by);
-            (revision >= history.compacted).then(|| rows.map(|row| add_row(0, &row)).collect())
+            Some(rows.map(|row| add_row(0, &row)).collect())
         })
         .await
     }

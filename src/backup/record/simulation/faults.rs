@@ -54,7 +54,8 @@ impl Faults {
     /// Like [`Faults::of`], without encryption and without the faults that fill the spool.
     fn basic(seed: u64) -> Self {
         let mut random = fastrand::Rng::with_seed(seed);
-        let (pruning, storage_errors) = (random.bool(), random.bool());
+        let pruning = random.bool();
+        let storage_errors = random.bool();
         let rate = [0, 2, 3, 6][random.usize(..4)];
         let mut sometimes = || random.u8(..8) < rate;
         let damaged_member = sometimes() && sometimes();
@@ -100,7 +101,7 @@ impl Faults {
     pub(super) fn can_change_history(self) -> bool {
         // A drill takes over only if production's recorder falls silent.
         let can_fall_silent = self.storage_errors || self.can_break_watch_alone();
-        self.rollbacks || self.copied_member || self.drill && can_fall_silent
+        self.rollbacks || self.copied_member || (self.drill && can_fall_silent)
     }
 
     /// Returns whether a spool can have revisions that must not enter its chain.

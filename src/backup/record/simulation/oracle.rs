@@ -149,7 +149,7 @@ pub(super) fn check(run: &Run) -> Result<(), String> {
         let is_unproven =
             run.faults.can_change_history() && (is_flagged || strict.displaced.is_some());
         ensure!(
-            is_in_gap && is_restored.is_err() || is_unproven,
+            (is_in_gap && is_restored.is_err()) || is_unproven,
             "list --strict does not report revision {revision}: {is_restored:?}"
         );
         ensure!(is_unhealthy, "the health route does not report revision {revision}");

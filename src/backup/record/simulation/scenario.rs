@@ -280,7 +280,8 @@ impl Run {
             {
                 let outcome = (&mut service.process).await;
                 assert!(!outcome.is_err_and(|error| error.is_panic()), "a recorder panicked");
-                let (name, endpoints) = (service.name, service.endpoints.clone());
+                let name = service.name;
+                let endpoints = service.endpoints.clone();
                 let buffered = std::mem::take(&mut service.buffered);
                 self.services[index] = Service { buffered, ..self.start(name, endpoints) };
             }

@@ -313,7 +313,8 @@ fn a_later_snapshot_has_other_data_at_a_recorded_revision() {
         restored.compacted = restored.revision();
         run.world.serve(0, Some(run.add_history(restored)));
         pass(30).await;
-        let (backup, target) = (load(run), Target::Revision(10));
+        let backup = load(run);
+        let target = Target::Revision(10);
         let found = backup.select(target).unwrap();
         assert_eq!((found.index, backup.chains.len()), (0, 2));
         assert!(backup.history_warning(target, 0).unwrap().contains("restored or replaced"));

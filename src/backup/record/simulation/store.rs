@@ -77,10 +77,10 @@ impl MemoryStore {
 
     fn available(&self, name: &str) -> Result<MutexGuard<'_, Bucket>, Error> {
         let bucket = self.bucket();
-        match bucket.is_down || bucket.cut_off == Some(bucket.caller) {
-            true => Err(bucket.outage_error.map_or(outage(name), |error| Error::io(name)(error()))),
-            false => Ok(bucket),
+        if bucket.is_down || bucket.cut_off == Some(bucket.caller) {
+            return Err(bucket.outage_error.map_or(outage(name), |error| Error::io(name)(error())));
         }
+        Ok(bucket)
     }
 
     fn check_space(&self, name: &str) -> Result<(), Error> {
@@ -126,7 +126,8 @@ impl Store for MemoryStore {
     fn open(&self, name: &str) -> Result<Option<Download>, Error> {
         let mut bucket = self.available(name)?;
         if name == LATEST && bucket.freezes == Some(bucket.caller) {
-            (bucket.freezes, bucket.owed) = (None, Duration::from_secs(60));
+            bucket.freezes = None;
+            bucket.owed = Duration::from_secs(60);
         }
         let content = bucket.files.get(name).cloned();
         Ok(content.map(|content| {

@@ -81,19 +81,22 @@ async fn store_missing<M: Member>(
     };
     head.state.writer = own.state.writer;
     for index in 0.. {
-        match link.entry(index)?.filter(|_| head.state.revision < limit.revision) {
-            Some(Entry::Part(mut part)) if part.last_revision() > head.state.revision => {
+        let Some(entry) = link.entry(index)? else { break };
+        if head.state.revision >= limit.revision {
+            break;
+        }
+        match entry {
+            Entry::Part(mut part) if part.last_revision() > head.state.revision => {
                 part.truncate(limit.revision);
                 part.header.marks.retain(|mark| mark.time <= limit.time);
                 let sealed = Arc::new(part.seal(&head, &recorder.keyring)?);
                 recorder.append_to_earlier(&sealed).await?;
                 head.clone_from(&sealed.head);
             }
-            Some(Entry::Part(_)) => {}
-            Some(Entry::Reconnected(member, evidence)) => {
+            Entry::Part(_) => {}
+            Entry::Reconnected(member, evidence) => {
                 recorder.check_evidence(&head, &member, &evidence).await?;
             }
-            None => break,
         }
     }
     let (first, last) = (stored + 1, head.state.revision);

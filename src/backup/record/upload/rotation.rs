@@ -80,7 +80,8 @@ impl Rotation {
                 Err(error) => recorder.report_retry(Failure::Storage, &error, &mut 0),
             }
         }
-        let (recorder, current) = (recorder.clone(), current.clone());
+        let recorder = recorder.clone();
+        let current = current.clone();
         self.task.spawn_local(async move {
             recorder.retry(async || next.copy(&recorder, &current).await).await?;
             Ok(next)

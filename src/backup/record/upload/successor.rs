@@ -82,7 +82,8 @@ impl Successor {
         if self.can_copy_times() {
             add_marks(&mut self.head, &current.marks);
         } else {
-            let (time, revision) = (recorder.now().0, self.head.state.revision);
+            let time = recorder.now().0;
+            let revision = self.head.state.revision;
             add_marks(&mut self.head, &[Mark { time, revision, ..Mark::default() }]);
         }
         self.head.state.incidents.clone_from(&current.state.incidents);

@@ -120,7 +120,8 @@ impl<'a, C: Cluster> Uploader<'a, C> {
 
     fn announce(&self) {
         let endpoint = self.member.endpoint();
-        let (chain, revision) = (&self.head.origin.name, self.head.state.revision);
+        let chain = &self.head.origin.name;
+        let revision = self.head.state.revision;
         let status = &self.recorder.status;
         status.note(&format!("following {endpoint} after revision {revision} in {chain}"));
         status.set_role(Role::Active, Some(endpoint));
@@ -180,7 +181,8 @@ impl<'a, C: Cluster> Uploader<'a, C> {
             Ok(has_changed) => has_changed,
             Err(error) => return self.member_failed(error),
         };
-        let (settings, now) = (&recorder.settings, recorder.now());
+        let settings = &recorder.settings;
+        let now = recorder.now();
         let mut schedule = recorder.schedule.borrow_mut();
         schedule.observe_clock(now);
         if schedule.update(settings, &mut self.head, has_auth_changed, now) {
@@ -189,7 +191,8 @@ impl<'a, C: Cluster> Uploader<'a, C> {
         if self.rotation.is_idle()
             && let Some(reason) = schedule.start(settings, &self.head, now)
         {
-            let (cluster, member) = (self.cluster.clone(), self.member.clone());
+            let cluster = self.cluster.clone();
+            let member = self.member.clone();
             self.rotation.start(recorder.clone(), cluster, member, &self.head, reason);
         }
     }

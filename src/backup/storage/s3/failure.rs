@@ -90,16 +90,20 @@ impl Rejection {
         let code = self.code.as_str();
         let is_temporary = TEMPORARY_CODES.contains(&code)
             || code.contains("Throttl")
-            || self.credentials == Credentials::Renewed && EXPIRY_CODES.contains(&code);
+            || (self.credentials == Credentials::Renewed && EXPIRY_CODES.contains(&code));
+        if code == "AccessDenied" {
+            return ErrorKind::PermissionDenied;
+        }
+        // The token file is renewed by another process, and a metadata service can be starting.
+        if is_temporary || self.credentials == Credentials::Requested {
+            return ErrorKind::Other;
+        }
         match (self.status.as_u16(), code) {
-            (_, "AccessDenied") => ErrorKind::PermissionDenied,
-            // The token file is renewed by another process, and a metadata service can be starting.
-            _ if is_temporary || self.credentials == Credentials::Requested => ErrorKind::Other,
             (507, _) => ErrorKind::StorageFull,
-            _ if code.contains("QuotaExceeded") => ErrorKind::QuotaExceeded,
+            (_, code) if code.contains("QuotaExceeded") => ErrorKind::QuotaExceeded,
             (405 | 501, _) | (_, "NotImplemented") => ErrorKind::Unsupported,
             (_, "NoSuchBucket") => ErrorKind::InvalidInput,
-            _ if self.is_bare_not_found() => ErrorKind::Other,
+            (404, _) if self.is_bare_not_found() => ErrorKind::Other,
             (404, _) | (_, "NoSuchKey") => ErrorKind::NotFound,
             (304 | 412, _) => ErrorKind::AlreadyExists,
             (409, _) => ErrorKind::ResourceBusy,
@@ -165,7 +169,7 @@ impl Rejection {
 
     fn hint(&self) -> Option<String> {
         let is_from_s3 = !self.code.is_empty() || self.region.is_some();
-        let is_wrong_region = self.status == StatusCode::MOVED_PERMANENTLY && is_from_s3
+        let is_wrong_region = (self.status == StatusCode::MOVED_PERMANENTLY && is_from_s3)
             || matches!(&*self.code, "AuthorizationHeaderMalformed" | "InvalidRegion");
         if is_wrong_region {
             return Some(match &self.region {
@@ -173,8 +177,10 @@ impl Rejection {
                 None => "set AWS_REGION to the bucket's region".to_owned(),
             });
         }
-        let hint = "redirects are not followed; check AWS_ENDPOINT_URL";
-        self.status.is_redirection().then(|| hint.to_owned())
+        if !self.status.is_redirection() {
+            return None;
+        }
+        Some("redirects are not followed; check AWS_ENDPOINT_URL".to_owned())
     }
 }
 
@@ -239,7 +245,8 @@ pub(in crate::backup) fn bad_token(error: &io::Error) -> Option<BadToken> {
 /// Returns the error of a service that does not know the access key of a session.
 #[cfg(test)]
 pub(in crate::backup) fn unknown_session() -> io::Error {
-    let (status, body) = (StatusCode::FORBIDDEN, "<Error><Code>InvalidAccessKeyId</Code></Error>");
+    let status = StatusCode::FORBIDDEN;
+    let body = "<Error><Code>InvalidAccessKeyId</Code></Error>";
     let rejection = Rejection::new(status, &HeaderMap::new(), body, Credentials::Session, &[]);
     io::Error::new(rejection.kind(), rejection)
 }
