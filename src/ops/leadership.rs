@@ -106,7 +106,8 @@ async fn successor(
     let unlisted = |error: &Error| format!("cannot list the members: {}", reason(error));
     let is_other = |member: &&Member| !member.is_learner && member.id != leader.leader;
     let list = client.at(endpoint).member_list(MemberListRequest { linearizable: false }).await;
-    if list.map_err(|error| unlisted(&error))?.members.iter().all(|it| !is_other(&it)) {
+    let members = list.map_err(|error| unlisted(&error))?.members;
+    if !members.iter().any(|member| is_other(&member)) {
         return Ok(None);
     }
     let topology = Topology::discover_quickly(client).await.map_err(|error| unlisted(&error))?;
@@ -130,7 +131,8 @@ async fn successor(
             join(probe.confirm_caught_up(), survey.first_metrics(client, member)).await;
         (probe, caught_up, metrics)
     });
-    let (mut current, mut unconfirmed) = (Vec::new(), Vec::new());
+    let mut current = Vec::new();
+    let mut unconfirmed = Vec::new();
     for (probe, caught_up, metrics) in join_all(checks).await {
         match caught_up {
             Ok(()) => current.push((probe, metrics.required())),
@@ -157,9 +159,11 @@ fn choose_linked(
 ) -> Result<Successor, String> {
     let pages = voters.iter().filter_map(|(voter, page)| Some((voter.id, page.as_ref().ok()?)));
     let links = Links::new(pages);
-    let (mut unverified, mut broken) = (None, Vec::new());
+    let mut unverified = None;
+    let mut broken = Vec::new();
     for (voter, _) in voters {
-        let (mut gaps, mut is_cut_off) = (unconfirmed.to_vec(), false);
+        let mut gaps = unconfirmed.to_vec();
+        let mut is_cut_off = false;
         for (other, _) in voters.iter().filter(|(other, _)| other.id != voter.id) {
             match links.election(&[voter.id.min(other.id), voter.id.max(other.id)], 2) {
                 Election::Possible => {}
@@ -168,11 +172,11 @@ fn choose_linked(
                         voters.iter().filter(|(end, _)| [voter.id, other.id].contains(&end.id));
                     let unread: Vec<_> =
                         ends.filter_map(|(_, page)| page.as_ref().err().cloned()).collect();
-                    let disputed = || {
-                        voter
-                            .gap(Source::Link, format!("its link to {} is unconfirmed", other.name))
-                    };
-                    gaps.extend(if unread.is_empty() { vec![disputed()] } else { unread });
+                    if unread.is_empty() {
+                        let reason = format!("its link to {} is unconfirmed", other.name);
+                        gaps.push(voter.gap(Source::Link, reason));
+                    }
+                    gaps.extend(unread);
                 }
                 Election::Impossible(pairs) => {
                     is_cut_off = true;

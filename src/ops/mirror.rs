@@ -269,27 +269,28 @@ pub(crate) async fn is_same_cluster(source: &Client, destination: &Client) -> Re
 
 /// Returns whether the error may be temporary. A bad certificate, for example, is permanent.
 fn is_outage(error: &Error) -> bool {
-    let temporary = |cause: &Cause| {
-        matches!(
-            cause,
-            Cause::Refused
-                | Cause::ConnectTimedOut(_)
-                | Cause::Silent(_)
-                | Cause::Socket(_)
-                | Cause::Proxy(_)
-                | Cause::OtherMember(_)
-                | Cause::Lost(_)
-                | Cause::Reset(_)
-                | Cause::Unprocessed(_)
-                | Cause::Unanswered(_)
-                | Cause::Pending(_)
-                | Cause::Resolve { .. }
-                | Cause::Status(_)
-        )
-    };
     let lost = matches!(error, Error::Lost { .. });
     (lost || matches!(error.code(), Code::Unavailable | Code::DeadlineExceeded))
-        && error.failures().iter().all(|failure| temporary(&failure.cause))
+        && error.failures().iter().all(|failure| is_temporary(&failure.cause))
+}
+
+fn is_temporary(cause: &Cause) -> bool {
+    matches!(
+        cause,
+        Cause::Refused
+            | Cause::ConnectTimedOut(_)
+            | Cause::Silent(_)
+            | Cause::Socket(_)
+            | Cause::Proxy(_)
+            | Cause::OtherMember(_)
+            | Cause::Lost(_)
+            | Cause::Reset(_)
+            | Cause::Unprocessed(_)
+            | Cause::Unanswered(_)
+            | Cause::Pending(_)
+            | Cause::Resolve { .. }
+            | Cause::Status(_)
+    )
 }
 
 /// Groups events by revision, with at most `limit` per group. 0 means no limit.
@@ -301,9 +302,10 @@ fn batches(events: &[Event], limit: usize) -> Vec<&[Event]> {
 
 /// Replaces the first `from` in `key` with `to`. An empty `from` matches at the start.
 fn map_key(key: &[u8], from: &[u8], to: &[u8]) -> Vec<u8> {
-    let at = match from.is_empty() {
-        true => Some(0),
-        false => key.windows(from.len()).position(|window| window == from),
+    let at = if from.is_empty() {
+        Some(0)
+    } else {
+        key.windows(from.len()).position(|window| window == from)
     };
     match at {
         Some(at) => [&key[..at], to, &key[at + from.len()..]].concat(),

@@ -17,7 +17,7 @@ use crate::client::{Client, Endpoint, Error};
 use crate::ops::survey::{
     Census, Evidence, Gap, Probe, Source, Unchecked, alarmed, await_current, is_from_only_voter,
 };
-use crate::pb::etcdserverpb::MemberListRequest;
+use crate::pb::etcdserverpb::{MemberListRequest, StatusResponse};
 
 const PROBE_TIMEOUT: Duration = Duration::from_secs(5);
 /// A member without a leader can block on the login token.
@@ -103,35 +103,17 @@ impl Sources {
         let deadline = client.limit();
         let mut candidates = client.choose_member().await?;
         candidates.retain(Candidate::is_in_cluster);
-        let errors: Vec<_> = candidates
-            .iter()
-            .filter_map(|each| match &each.standing {
-                Standing::Unreachable(error) => Some(error),
-                _ => None,
-            })
-            .collect();
-        if errors.len() == candidates.len() {
-            return Err(match errors[..] {
-                [only] => only.clone(),
-                _ => Error::Unreachable(errors.iter().flat_map(|it| it.failures()).collect()),
-            });
-        }
-        let (mut revisions, mut gaps) = (Vec::new(), Vec::new());
-        for Candidate { endpoint, standing, view } in
-            candidates.iter().filter(|it| !it.view.is_proxy)
-        {
-            let reason = match standing {
-                Standing::Unreachable(error) => reason(error),
-                Standing::Silent => "it did not respond in time".to_owned(),
-                // It may be left over from before a restore.
-                _ if view.leader == Some(0) => "it has no leader".to_owned(),
-                _ if view.member_id == 0 => "it rejects the request".to_owned(),
-                _ => {
-                    revisions.push((view.member_id, view.revision));
-                    continue;
+        require_response(&candidates)?;
+        let mut revisions = Vec::new();
+        let mut gaps = Vec::new();
+        for candidate in candidates.iter().filter(|candidate| !candidate.view.is_proxy) {
+            let Candidate { endpoint, view, .. } = candidate;
+            match why_no_revision(candidate) {
+                Some(reason) => {
+                    gaps.push(Gap { member: endpoint.clone(), source: Source::Status, reason });
                 }
-            };
-            gaps.push(Gap { member: endpoint.clone(), source: Source::Status, reason });
+                None => revisions.push((view.member_id, view.revision)),
+            }
         }
         // A member that never responded would block the command, and its cluster is unknown.
         candidates.retain(|it| !matches!(it.standing, Standing::Silent | Standing::Unreachable(_)));
@@ -171,16 +153,7 @@ impl Sources {
             *self = again;
             choice = self.take_best().await?;
         }
-        let is_corrupt =
-            |status| alarmed([status].into_iter(), "CORRUPT").contains(&header(status).member_id);
-        let is_outdated = choice.may_be_outdated();
-        let has_better = census.voters.iter().any(|(endpoint, status)| {
-            let is_newer = header(status).revision > choice.revision;
-            !same_address(endpoint, &choice.endpoint)
-                && !is_corrupt(status)
-                && (is_newer || !is_outdated)
-        });
-        choice.is_last_resort = census.is_quorum_lost && !has_better;
+        choice.is_last_resort = census.is_quorum_lost && !has_better_voter(&census, &choice);
         Some(choice)
     }
 
@@ -219,19 +192,17 @@ impl Sources {
 
     /// Removes the best endpoint, and returns it. In a healthy cluster, this usually asks only that one.
     pub(crate) async fn take_best(&mut self) -> Option<Choice> {
-        let (first, others) = self.candidates.split_first()?;
-        let mut all = vec![self.assess(first).await];
-        if all[0].flaw.is_some() || all[0].has_alarm || self.may_be_ahead(first) {
-            all.extend(join_all(others.iter().map(|each| self.assess(each))).await);
-            weigh_revisions(&mut all, &self.candidates);
+        let mut assessments = self.assess_candidates().await;
+        let best = (0..assessments.len()).min_by_key(|at| assessments[*at].rank())?;
+        let Assessment { flaw, has_alarm, .. } = assessments.remove(best);
+        let mut avoided = Vec::new();
+        for other in assessments {
+            if other.is_suspect
+                && let Some(Flaw::MayBeCorrupt(sign)) = other.flaw
+            {
+                avoided.push(sign);
+            }
         }
-        let best = (0..all.len()).min_by_key(|at| all[*at].rank())?;
-        let Assessment { flaw, has_alarm, .. } = all.remove(best);
-        let suspects = all.into_iter().filter(|other| other.is_suspect);
-        let mut avoided = Vec::from_iter(suspects.filter_map(|other| match other.flaw {
-            Some(Flaw::MayBeCorrupt(sign)) => Some(sign),
-            _ => None,
-        }));
         if has_alarm && avoided.is_empty() {
             avoided.push("a CORRUPT alarm names another member".to_owned());
         }
@@ -245,6 +216,20 @@ impl Sources {
             is_substitute,
             is_last_resort: false,
         })
+    }
+
+    /// Assesses the first candidate. If that leaves a doubt, it assesses all of them, in order.
+    async fn assess_candidates(&self) -> Vec<Assessment> {
+        let Some((first, others)) = self.candidates.split_first() else { return Vec::new() };
+        let assessment = self.assess(first).await;
+        let has_doubt =
+            assessment.flaw.is_some() || assessment.has_alarm || self.may_be_ahead(first);
+        let mut assessments = vec![assessment];
+        if has_doubt {
+            assessments.extend(join_all(others.iter().map(|other| self.assess(other))).await);
+            weigh_revisions(&mut assessments, &self.candidates);
+        }
+        assessments
     }
 
     /// Returns whether at least half of the members reported fewer revisions. New writes cause that too.
@@ -270,8 +255,11 @@ impl Sources {
             return flawed(candidate.doubt().map(Flaw::MayBeOutdated));
         };
         let probe = Probe::new(&client, id, endpoint, endpoint);
-        let (status, revision) = join(probe.exclusive_status(), confirm(&probe, candidate)).await;
-        let outdated = revision.clone().err().map(Flaw::MayBeOutdated);
+        let (status, confirmed) = join(probe.exclusive_status(), confirm(&probe, candidate)).await;
+        let (revision, outdated) = match confirmed {
+            Ok(revision) => (revision, None),
+            Err(doubt) => (None, Some(Flaw::MayBeOutdated(doubt))),
+        };
         let status = match status {
             Evidence::Found(status) => status,
             Evidence::Missing(gap) if gap.source == Source::Address => {
@@ -285,40 +273,58 @@ impl Sources {
                 return flawed(outdated.or(unchecked.describe().map(Flaw::NotChecked)));
             }
         };
-        let alarmed = alarmed([&*status].into_iter(), "CORRUPT");
-        let corrupt = |sign, is_suspect| Assessment {
+        self.assess_data(endpoint, id, &status, revision, outdated)
+    }
+
+    /// Looks for signs of corruption in the alarms and the revision of the member `id`.
+    ///
+    /// `revision` is that of its linearizable read, and `outdated` is set if no read succeeded.
+    fn assess_data(
+        &self,
+        endpoint: &str,
+        id: u64,
+        status: &StatusResponse,
+        revision: Option<i64>,
+        outdated: Option<Flaw>,
+    ) -> Assessment {
+        let alarmed = corrupt_alarms(status);
+        let has_alarm = !alarmed.is_empty();
+        let corrupt = |sign| Assessment {
             flaw: Some(Flaw::MayBeCorrupt(sign)),
-            is_suspect,
-            has_alarm: !alarmed.is_empty(),
-            is_behind: None,
+            has_alarm,
+            ..Assessment::default()
         };
         if alarmed.contains(&id) {
-            return corrupt(format!("a CORRUPT alarm names {endpoint}"), true);
+            let sign = format!("a CORRUPT alarm names {endpoint}");
+            return Assessment { is_suspect: true, ..corrupt(sign) };
         }
-        let others = self.revisions.iter().filter(|(id, _)| !alarmed.contains(id));
-        let revisions = revision.unwrap_or_default().zip(others.map(|(_, it)| *it).max());
-        if let Some((own, highest)) = revisions.filter(|(own, highest)| own < highest) {
-            let sign = format!(
-                "{endpoint} has caught up at revision {own}, but another member has {highest}"
-            );
-            return Assessment { is_behind: Some(true), ..corrupt(sign, true) };
+        let unalarmed = self.revisions.iter().filter(|(id, _)| !alarmed.contains(id));
+        let highest = unalarmed.map(|(_, revision)| *revision).max();
+        let mut is_behind = None;
+        if let (Some(own), Some(highest)) = (revision, highest) {
+            if own < highest {
+                let sign = format!(
+                    "{endpoint} has caught up at revision {own}, but another member has {highest}"
+                );
+                return Assessment { is_behind: Some(true), is_suspect: true, ..corrupt(sign) };
+            }
+            is_behind = Some(false);
         }
-        let is_behind = revisions.map(|_| false);
         // etcd uses the ID 0 if it cannot tell which member is wrong.
         if alarmed.contains(&0) {
             let sign = "a CORRUPT alarm is active, and names no member".to_owned();
-            return Assessment { is_behind, ..corrupt(sign, outdated.is_some()) };
+            return Assessment { is_behind, is_suspect: outdated.is_some(), ..corrupt(sign) };
         }
         // etcd's periodic check compares each follower with the leader, and blames the follower.
-        if !alarmed.is_empty() && status.leader == id {
+        if has_alarm && status.leader == id {
             let sign = format!(
                 "a CORRUPT alarm names a follower, which also happens if the leader {endpoint} has \
                  the wrong data"
             );
-            return Assessment { is_behind, ..corrupt(sign, false) };
+            return Assessment { is_behind, ..corrupt(sign) };
         }
         let flaw = outdated.or_else(|| self.lacks_comparison(id));
-        Assessment { flaw, is_suspect: false, has_alarm: !alarmed.is_empty(), is_behind }
+        Assessment { flaw, is_suspect: false, has_alarm, is_behind }
     }
 
     /// Samples the members behind a load balancer or a proxy. `text` says which of these it is.
@@ -328,7 +334,7 @@ impl Sources {
         let patient = port.require_leader(false);
         let reads = join_all((0..BALANCER_READS).map(|_| patient.range(revision_read())));
         match join(port.status(), reads).await {
-            (Ok(status), _) if !alarmed([&status].into_iter(), "CORRUPT").is_empty() => {
+            (Ok(status), _) if !corrupt_alarms(&status).is_empty() => {
                 Flaw::MayBeCorrupt(format!("a CORRUPT alarm is active, and {text}"))
             }
             (Ok(_), reads) if reads.iter().all(Result::is_ok) => Flaw::AnyMember(text),
@@ -361,14 +367,65 @@ impl Assessment {
     }
 }
 
+/// Fails if every endpoint is unreachable.
+fn require_response(candidates: &[Candidate]) -> Result<(), Error> {
+    let mut errors = Vec::new();
+    for candidate in candidates {
+        let Standing::Unreachable(error) = &candidate.standing else { return Ok(()) };
+        errors.push(error);
+    }
+    match errors[..] {
+        [only] => Err(only.clone()),
+        _ => Err(Error::Unreachable(errors.iter().flat_map(|error| error.failures()).collect())),
+    }
+}
+
+/// Returns why an endpoint has reported no revision that can be compared, if it has not.
+fn why_no_revision(Candidate { standing, view, .. }: &Candidate) -> Option<String> {
+    if let Standing::Unreachable(error) = standing {
+        return Some(reason(error));
+    }
+    if matches!(standing, Standing::Silent) {
+        return Some("it did not respond in time".to_owned());
+    }
+    // It may be left over from before a restore.
+    if view.leader == Some(0) {
+        return Some("it has no leader".to_owned());
+    }
+    if view.member_id == 0 {
+        return Some("it rejects the request".to_owned());
+    }
+    None
+}
+
+/// Returns the IDs that the CORRUPT alarms in `status` name.
+fn corrupt_alarms(status: &StatusResponse) -> BTreeSet<u64> {
+    alarmed([status].into_iter(), "CORRUPT")
+}
+
+/// Returns whether another voter has no CORRUPT alarm of its own. If `choice` may be outdated, that
+/// voter must also have a later revision.
+fn has_better_voter(census: &Census, choice: &Choice) -> bool {
+    census.voters.iter().any(|(endpoint, status)| {
+        let is_corrupt = corrupt_alarms(status).contains(&header(status).member_id);
+        if is_corrupt || same_address(endpoint, &choice.endpoint) {
+            return false;
+        }
+        !choice.may_be_outdated() || header(status).revision > choice.revision
+    })
+}
+
 /// A member that has applied entries twice has too many revisions. So the higher revision is right
 /// only if most members have it.
 fn weigh_revisions(all: &mut [Assessment], candidates: &[Candidate]) {
-    let count = |is_behind| {
-        let members = all.iter().zip(candidates).filter(|(it, _)| it.is_behind == Some(is_behind));
-        members.map(|(_, candidate)| candidate.view.member_id).collect::<BTreeSet<_>>().len()
-    };
-    let (behind, ahead) = (count(true), count(false));
+    let mut behind_ids = BTreeSet::new();
+    let mut ahead_ids = BTreeSet::new();
+    for (member, candidate) in all.iter().zip(candidates) {
+        let Some(is_behind) = member.is_behind else { continue };
+        let ids = if is_behind { &mut behind_ids } else { &mut ahead_ids };
+        ids.insert(candidate.view.member_id);
+    }
+    let (behind, ahead) = (behind_ids.len(), ahead_ids.len());
     if behind == 0 || behind < ahead {
         return;
     }
@@ -378,7 +435,8 @@ fn weigh_revisions(all: &mut [Assessment], candidates: &[Candidate]) {
             Some(false) => {
                 let sign =
                     format!("{endpoint} has more revisions than a member that has caught up");
-                (member.flaw, member.is_suspect) = (Some(Flaw::MayBeCorrupt(sign)), behind > ahead);
+                member.flaw = Some(Flaw::MayBeCorrupt(sign));
+                member.is_suspect = behind > ahead;
             }
             None => {}
         }
@@ -409,7 +467,9 @@ async fn identify(client: &Client, candidate: &Candidate) -> Option<u64> {
 
 /// Returns the revision of a current member, or why its data may be outdated.
 async fn confirm(probe: &Probe, candidate: &Candidate) -> Result<Option<i64>, String> {
-    if let Some(doubt) = candidate.doubt().filter(|_| !may_be_current(candidate)) {
+    if !may_be_current(candidate)
+        && let Some(doubt) = candidate.doubt()
+    {
         return Err(doubt);
     }
     match probe.read().await {

@@ -71,14 +71,14 @@ async fn follow(
     while let Some(response) = watcher.next().await? {
         for event in response.events {
             let exists = event.r#type() == EventType::Put;
-            let pair = event.kv.filter(|_| exists);
+            let pair = if exists { event.kv } else { None };
             if condition.holds(pair.as_ref()) {
                 let kvs = Vec::from_iter(pair);
                 return Ok(RangeResponse {
                     header: response.header,
                     kvs,
                     more: false,
-                    count: exists.into(),
+                    count: if exists { 1 } else { 0 },
                 });
             }
         }

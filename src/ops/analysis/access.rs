@@ -48,6 +48,8 @@ pub(crate) async fn readable_keys(client: &Client) -> Option<(Selector, u64)> {
             }
         }
     }
-    let any = !prefixes.is_empty() || !keys.is_empty();
-    any.then(|| (Selector::new(prefixes, keys, Default::default()), others))
+    if prefixes.is_empty() && keys.is_empty() {
+        return None;
+    }
+    Some((Selector::new(prefixes, keys, Default::default()), others))
 }

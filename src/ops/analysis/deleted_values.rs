@@ -51,7 +51,9 @@ impl<'a> DeletedValues<'a> {
         for (last, (_, revision)) in values.into_iter().zip(batch) {
             let Some(last) = last else { continue };
             chains.borrow_mut().push(Chain { next: successor(&last), values: VecDeque::new() });
-            let (this, chains, index) = (Rc::clone(self), Rc::clone(&chains), deletions.len());
+            let this = Rc::clone(self);
+            let chains = Rc::clone(&chains);
+            let index = deletions.len();
             let next = move || this.take_earlier(&mut chains.borrow_mut()[index..]).transpose();
             deletions.push(Deletion {
                 last: PastValue::stored(last),

@@ -48,7 +48,8 @@ impl MergedWatch {
     ) -> Result<Self, WatchError> {
         let mut parts = Vec::new();
         for (range, stream) in ranges.iter().zip(0..) {
-            let (key, range_end) = (range.key.clone(), range.range_end.clone());
+            let key = range.key.clone();
+            let range_end = range.range_end.clone();
             let request = WatchCreateRequest { key, range_end, ..request.clone() };
             let watcher = client.watch_stream(stream).watch(request).await?;
             parts.push(Part { watcher, held: Vec::new(), reached: 0 });
@@ -100,7 +101,7 @@ impl MergedWatch {
                 events.extend(held.drain(..ready));
             }
             events.sort_by_key(revision_of);
-            if !events.is_empty() || self.wants_progress && revision > before {
+            if !events.is_empty() || (self.wants_progress && revision > before) {
                 let header = Some(ResponseHeader { revision, ..self.header });
                 return Ok(Some(WatchResponse { header, events, ..WatchResponse::default() }));
             }

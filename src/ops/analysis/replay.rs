@@ -100,7 +100,8 @@ impl<'a> Replay<'a> {
         if let Some(status) = &status {
             load.set_database_size(status.db_size_in_use);
         }
-        let (mut is_early, mut is_proxied) = (false, false);
+        let mut is_early = false;
+        let mut is_proxied = false;
         if let Some(open) = parts.iter().find(|part| part.newest.is_none()) {
             is_early = status.as_ref().is_some_and(notifies_early);
             let idle = watch_of(&Scope::Key(probe(&open.scope).key.to_vec()), load.current + 1);
@@ -229,7 +230,8 @@ impl Watch<'_> {
         let Replay { client, selector, load, .. } = self.replay;
         let mut watcher = client.replay(self.request()).await?;
         // The first revision of the current batch, and the number of its revisions.
-        let (mut first, mut revisions) = (0, 0);
+        let mut first = 0;
+        let mut revisions = 0;
         // The number of revisions in the parts of the current response.
         let mut in_response = 0;
         loop {
@@ -242,7 +244,9 @@ impl Watch<'_> {
                 let kind = event.r#type();
                 let pair = event.kv.unwrap_or_default();
                 let revision = pair.mod_revision;
-                in_response += i64::from(revision > self.reached);
+                if revision > self.reached {
+                    in_response += 1;
+                }
                 if revision > self.reached && revision <= self.end {
                     if revisions == 0 {
                         first = revision;
@@ -251,7 +255,8 @@ impl Watch<'_> {
                 }
                 if revisions == BATCH_REVISIONS {
                     load.add_batch(first, revision, self.end)?;
-                    (revisions, has_full_batch) = (0, true);
+                    revisions = 0;
+                    has_full_batch = true;
                 }
                 self.reached = revision;
                 if revision <= self.end && selector.contains(&pair.key) {
@@ -264,7 +269,7 @@ impl Watch<'_> {
             }
             // After the first batch, a proxy can merge the watch with that of another client, which
             // silently skips the remaining batches.
-            if self.reached >= self.end || has_full_batch && watcher.is_proxied() {
+            if self.reached >= self.end || (has_full_batch && watcher.is_proxied()) {
                 return Ok(());
             }
         }
@@ -307,13 +312,16 @@ impl Watch<'_> {
                 }
                 Some(revision) = OptionFuture::from(pass.as_mut()) => {
                     // A member that lags has not stored the last events yet.
-                    passes -= u8::from(revision? >= self.end);
+                    if revision? >= self.end {
+                        passes -= 1;
+                    }
                     pass = (passes > 0).then(|| Box::pin(watcher.next_sync_pass(key.clone())));
                 }
                 _ = ticks.tick() => {
                     // A large response can take longer than the timeout on a slow link.
                     if watcher.take_received_bytes() > MAX_IDLE_BYTES {
-                        (began, deadline) = (Instant::now(), self.replay.client.limit());
+                        began = Instant::now();
+                        deadline = self.replay.client.limit();
                     }
                     let is_late = deadline.is_some_and(|deadline| deadline <= Instant::now());
                     let is_stuck = needs_progress && began.elapsed() >= PROXY_TIMEOUT;

@@ -199,7 +199,7 @@ impl<'a> Scan<'a> {
         if !self.is_started {
             self.total += page.count.unsigned_abs();
         }
-        if page.more || !self.is_started && !page.kvs.is_empty() {
+        if page.more || (!self.is_started && !page.kvs.is_empty()) {
             let fitting = PAGE_BYTES / page.encoded_len().div_ceil(page.kvs.len().max(1));
             self.fitting = fitting.clamp(2, max_limit);
         }

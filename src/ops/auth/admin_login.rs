@@ -58,25 +58,33 @@ pub(crate) async fn find_admin_login(
     let Some((first, others)) = admins.split_first() else {
         return Ok(find_stored_login(file, &stored, changes, client));
     };
-    let check = |user: &User| {
-        let Some(hash) = stored.user(&user.name).ok().and_then(|it| it.password_hash()) else {
-            return Err(user.error(
-                "was created without a password, and etcd cannot add one; delete the user first",
-            ));
-        };
-        let is_set = changes.contains(&Change::SetPassword { user: &user.name });
-        if is_set || verify_password(reader.read(user)?.unwrap_or_default().as_bytes(), hash) {
-            return Ok(());
-        }
-        Err(user.error(
-            "exists with another password, so `auth: true` could lock you out; pass \
-             --update-passwords",
-        ))
-    };
+    let check = |user: &User| check_password(user, &stored, changes, reader);
     if !others.iter().any(|user| check(user).is_ok()) {
         check(first)?;
     }
     Ok(AdminLogin::KnownPassword)
+}
+
+/// Fails unless the existing `user` can log in with its password from the file after `changes`.
+fn check_password(
+    user: &User,
+    stored: &AuthState,
+    changes: &[Change<'_>],
+    reader: &PasswordReader<'_>,
+) -> Result<(), seed::Error> {
+    let Some(hash) = stored.user(&user.name).ok().and_then(|it| it.password_hash()) else {
+        return Err(user.error(
+            "was created without a password, and etcd cannot add one; delete the user first",
+        ));
+    };
+    let is_set = changes.contains(&Change::SetPassword { user: &user.name });
+    if is_set || verify_password(reader.read(user)?.unwrap_or_default().as_bytes(), hash) {
+        return Ok(());
+    }
+    Err(user.error(
+        "exists with another password, so `auth: true` could lock you out; pass \
+         --update-passwords",
+    ))
 }
 
 fn find_stored_login(
@@ -89,7 +97,7 @@ fn find_stored_login(
         let is_demoted = changes.contains(&Change::RevokeRole { user, role: ROOT })
             || changes.contains(&Change::DeleteUser { user });
         let is_admin = stored.user(user).is_ok_and(|it| it.has_role(ROOT));
-        is_admin && !is_demoted || changes.contains(&Change::GrantRole { user, role: ROOT })
+        (is_admin && !is_demoted) || changes.contains(&Change::GrantRole { user, role: ROOT })
     };
     // Clients do not log in with an empty password.
     let has_password = |user: &str| {
@@ -124,9 +132,9 @@ fn find_stored_login(
 
 /// The snapshot has no name on disk, so it cannot outlive the process.
 pub(super) async fn read_stored_users(client: &Client) -> Result<AuthState, Box<dyn Error>> {
-    let file =
-        tempfile::tempfile().map_err(|error| format!("cannot save a snapshot in TMPDIR: {error}"));
-    let (name, mut file) = (Path::new("snapshot"), file?);
+    let mut file = tempfile::tempfile()
+        .map_err(|error| format!("cannot save a snapshot in TMPDIR: {error}"))?;
+    let name = Path::new("snapshot");
     client.stream_snapshot(&mut file, name, None, |_| {}).await?;
     let image = Positioned::new(name, file.into())?;
     let (users, _) = AuthState::load(Database::of(&image)?.tx())?;

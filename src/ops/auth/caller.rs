@@ -31,11 +31,8 @@ impl Caller {
             }
             result => result?,
         };
-        let mut caller = Self {
-            auth_enabled,
-            user: client.user_name().filter(|_| auth_enabled),
-            ..Self::default()
-        };
+        let user = if auth_enabled { client.user_name() } else { None };
+        let mut caller = Self { auth_enabled, user, ..Self::default() };
         let header = match caller.user.clone() {
             Some(name) => match client.user_get(AuthUserGetRequest { name }).await {
                 Ok(user) => {
@@ -65,15 +62,17 @@ async fn read_roles(
     client: &Client,
     names: Vec<String>,
 ) -> Result<BTreeMap<String, Vec<Permission>>, Error> {
-    let read = async |role: String| {
-        // The root role permits everything, even if it was never created.
-        let permissions = if role == ROOT {
-            let RangeRequest { key, range_end, .. } = RangeRequest::prefix(b"");
-            vec![Permission { perm_type: Type::Readwrite.into(), key, range_end }]
-        } else {
-            client.role_get(AuthRoleGetRequest { role: role.clone() }).await?.perm
-        };
-        Ok::<_, Error>((role, permissions))
+    let roles = Pipeline::default().call_each(names, |role| read_role(client, role)).await?;
+    Ok(roles.into_iter().collect())
+}
+
+async fn read_role(client: &Client, role: String) -> Result<(String, Vec<Permission>), Error> {
+    // The root role permits everything, even if it was never created.
+    let permissions = if role == ROOT {
+        let RangeRequest { key, range_end, .. } = RangeRequest::prefix(b"");
+        vec![Permission { perm_type: Type::Readwrite.into(), key, range_end }]
+    } else {
+        client.role_get(AuthRoleGetRequest { role: role.clone() }).await?.perm
     };
-    Ok(Pipeline::default().call_each(names, read).await?.into_iter().collect())
+    Ok((role, permissions))
 }

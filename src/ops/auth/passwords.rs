@@ -96,9 +96,10 @@ pub(crate) async fn find_unwanted_passwords(
         matches!(user.password, Password::Disabled) && cluster.users.contains_key(&user.name)
     };
     let users: Vec<_> = file.users.iter().filter(is_candidate).collect();
-    let stored = match cluster.auth_enabled || users.is_empty() {
-        true => None,
-        false => Some(read_stored_users(&client.within(snapshot_timeout)).await?),
+    let stored = if cluster.auth_enabled || users.is_empty() {
+        None
+    } else {
+        Some(read_stored_users(&client.within(snapshot_timeout)).await?)
     };
     let mut found = Vec::new();
     for user in users {
@@ -110,9 +111,10 @@ pub(crate) async fn find_unwanted_passwords(
             },
         };
         if has_password {
-            let advice = match user.name == ROOT && cluster.auth_enabled {
-                true => "disable authentication and delete the user first",
-                false => "delete the user first",
+            let advice = if user.name == ROOT && cluster.auth_enabled {
+                "disable authentication and delete the user first"
+            } else {
+                "delete the user first"
             };
             found.push(
                 user.error(format_args!("has a password, and etcd cannot remove it; {advice}")),

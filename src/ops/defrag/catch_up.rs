@@ -27,7 +27,8 @@ pub(super) async fn before_turn(
     timeout: Duration,
     report: Report<'_>,
 ) -> io::Result<Turn> {
-    let (endpoint, deadline) = (&member.name, Instant::now() + timeout.min(MAX_WAIT));
+    let endpoint = &member.name;
+    let deadline = Instant::now() + timeout.min(MAX_WAIT);
     let mut has_reported = false;
     loop {
         let status = member.status().await.required();
@@ -38,7 +39,8 @@ pub(super) async fn before_turn(
         if is_alone && status.as_ref().is_ok_and(is_leader) {
             return Ok(Turn::WithoutQuorum);
         }
-        if !std::mem::replace(&mut has_reported, true) {
+        if !has_reported {
+            has_reported = true;
             report(Event::AwaitsCatchUp { endpoint })?;
         } else if Instant::now() >= deadline {
             let reason = &format!("it has not caught up ({})", gap.reason);

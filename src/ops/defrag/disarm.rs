@@ -57,7 +57,8 @@ async fn check_room(
     metrics_urls: &[Url],
 ) -> Result<Vec<(String, String)>, DefragError> {
     let survey = MemberSurvey::new(Topology::discover(client).await?, metrics_urls);
-    let (topology, hurried) = (&survey.topology, &client.within(PROBE_TIMEOUT));
+    let topology = &survey.topology;
+    let hurried = &client.within(PROBE_TIMEOUT);
     let sizes = topology.members.iter().map(async |member| {
         let status = survey.locate(client, member).await.status.clone()?;
         Ok::<_, String>((

@@ -41,7 +41,9 @@ pub(super) async fn plan(
     // A load balancer can lead to another member than it did when the endpoints were chosen.
     // Without a member list, equal IDs prove nothing, because separate clusters can have them.
     let id = |at: usize| header(&members[at].0).member_id;
-    if let Some(at) = (1..members.len()).find(|at| options.whole_cluster && id(at - 1) == id(*at)) {
+    if options.whole_cluster
+        && let Some(at) = (1..members.len()).find(|at| id(at - 1) == id(*at))
+    {
         let (one, other) = (members[at - 1].1.clone(), members[at].1.clone());
         return Err(DefragError::SameMember { one, other });
     }
@@ -62,7 +64,8 @@ async fn find_voters(
         .endpoints()
         .into_iter()
         .map(async |endpoint| (client.at(&endpoint).status().await, started.elapsed(), endpoint));
-    let (mut members, mut proxies) = (Vec::new(), Vec::new());
+    let mut members = Vec::new();
+    let mut proxies = Vec::new();
     for (status, took, endpoint) in join_all(replies).await {
         match status {
             // A member without a leader blocks on a new login token.

@@ -208,9 +208,10 @@ impl Run<'_> {
     ) -> Result<bool, DefragError> {
         let Some(condition) = self.options.condition else { return Ok(true) };
         let unknown = || DefragError::UnknownQuota { endpoint: probe.name.clone() };
-        let quota = match condition.needs_quota() {
-            true => Some(quota(probe, status).await.map_err(|_| unknown())?),
-            false => None,
+        let quota = if condition.needs_quota() {
+            Some(quota(probe, status).await.map_err(|_| unknown())?)
+        } else {
+            None
         };
         condition.holds(status, quota).ok_or_else(unknown)
     }

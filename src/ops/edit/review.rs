@@ -97,7 +97,9 @@ impl<'a> Review<'a> {
         current: Option<&KeyValue>,
         wanted: Option<&KeyValue>,
     ) -> Result<(), EditError> {
-        if let Some(cutoff) = self.options.cutoff.filter(|_| wanted.is_some()) {
+        if let Some(cutoff) = self.options.cutoff
+            && wanted.is_some()
+        {
             self.traces.add_put(&change, cutoff);
         }
         if let Some(reason) = self.options.cutoff.and_then(|cutoff| cutoff.objection(&change)) {
@@ -106,7 +108,7 @@ impl<'a> Review<'a> {
         let has_lease = [current, wanted].into_iter().flatten().any(|pair| pair.lease != 0);
         let is_unchanged = change.action() == Action::Keep && !change.writes();
         let is_spared = wanted.is_none() && current.is_some_and(|pair| self.spares(pair));
-        if is_spared || self.options.skip_leased && has_lease && !is_unchanged {
+        if is_spared || (self.options.skip_leased && has_lease && !is_unchanged) {
             change.set_action(Action::Leased);
         }
         if self.options.keep_previous {
@@ -127,7 +129,7 @@ impl<'a> Review<'a> {
     /// Returns whether a key stays because of its lease, although the wanted state lacks it.
     pub(super) fn spares(&self, pair: &KeyValue) -> bool {
         let ReviewOptions { skip_leased, deletes_leased, .. } = self.options;
-        pair.lease != 0 && (skip_leased || !deletes_leased && !self.is_event(&pair.key))
+        pair.lease != 0 && (skip_leased || (!deletes_leased && !self.is_event(&pair.key)))
     }
 
     /// Every Kubernetes Event has a lease, and no client depends on it.
@@ -152,11 +154,16 @@ impl<'a> Review<'a> {
                 if let Some(owner) = restored_owners.get(&change.key) {
                     change.prerequisite = owner.clone();
                 }
-                let risk = match change.writes() {
-                    true if orphans.contains(&change.key) => Some(Risk::Collection),
-                    true if orphans.contains(&change.prerequisite) => Some(Risk::Release),
-                    true if unchecked.contains(&change.key) => Some(Risk::UncheckedOwner),
-                    _ => None,
+                let risk = if !change.writes() {
+                    None
+                } else if orphans.contains(&change.key) {
+                    Some(Risk::Collection)
+                } else if orphans.contains(&change.prerequisite) {
+                    Some(Risk::Release)
+                } else if unchecked.contains(&change.key) {
+                    Some(Risk::UncheckedOwner)
+                } else {
+                    None
                 };
                 if let Some(risk) = risk {
                     if risk.is_blocking() && !self.options.allow_unsafe {
@@ -192,7 +199,7 @@ impl<'a> Review<'a> {
             if change.action() == Action::Keep { (None, None) } else { (current, wanted) };
         let mut risks: Vec<_> = change.risks().collect();
         let is_leased = [replaced, source.as_ref()].into_iter().flatten().any(|it| it.lease != 0)
-            || change.lease != 0 && self.survey.has_lease(change.lease)?;
+            || (change.lease != 0 && self.survey.has_lease(change.lease)?);
         let has_lock = [replaced, written, source.as_ref()].into_iter().flatten().any(is_lock);
         // A lock key that nobody holds or waits for is restored with a new grant of its lease. It
         // expires unless its client returns.
@@ -229,7 +236,9 @@ impl<'a> Review<'a> {
         change.prerequisite = found.claim_key;
         change.is_rescue = found.is_rescue;
         change.replaces_object |= found.replaces_object;
-        if let Some(binding) = found.erasable.filter(|_| change.writes()) {
+        if let Some(binding) = found.erasable
+            && change.writes()
+        {
             self.exposure.planned.insert(change.key.to_vec().into(), binding);
         }
         self.objects.record(&change.key, found.effect, change.writes());

@@ -46,7 +46,9 @@ impl Summary {
         };
         *counter += 1;
         if change.writes() {
-            self.deleted += u64::from(change.source.is_some());
+            if change.source.is_some() {
+                self.deleted += 1;
+            }
         } else if change.action() != Action::Keep && *counter <= LISTED_KEYS as u64 {
             self.first_skipped.push(Change {
                 value: Bytes::new(),

@@ -217,11 +217,14 @@ fn next_range(
     prefix: &[u8],
     from: &[u8],
 ) -> Option<(Vec<u8>, Option<Vec<u8>>)> {
-    selector.scopes().iter().find_map(|scope| {
+    for scope in selector.scopes() {
         let start = from.max(scope.start()).max(&b"\0"[..]);
         let end = scope.end().into_iter().chain(prefix_end(prefix)).min();
-        end.as_deref().is_none_or(|end| start < end).then(|| (start.to_vec(), end))
-    })
+        if end.as_deref().is_none_or(|end| start < end) {
+            return Some((start.to_vec(), end));
+        }
+    }
+    None
 }
 
 #[cfg(test)]

@@ -33,7 +33,9 @@ impl CopyOptions<'_> {
     /// Returns a selector with every key that is put or deleted.
     pub(crate) fn written_keys(&self) -> Selector {
         let mut names = vec![self.to.to_vec()];
-        names.extend(self.delete_sources.then(|| self.from.to_vec()));
+        if self.delete_sources {
+            names.push(self.from.to_vec());
+        }
         let (prefixes, keys) = if self.prefix { (names, Vec::new()) } else { (Vec::new(), names) };
         let all = Selector::new(prefixes, keys, ObjectFilter::default());
         // In a copy, the other exclusions are meant for the sources, and would match nothing here.
@@ -74,7 +76,9 @@ pub(crate) fn plan_copy(
     let existing = cluster.scan(&destinations, Fetch::Values, NO_PROGRESS)?;
     for pairs in join(Box::new(copies), existing) {
         let [copy, current] = pairs?;
-        if let Some(current) = current.as_ref().filter(|_| !options.delete_sources) {
+        if !options.delete_sources
+            && let Some(current) = &current
+        {
             review.add_destination(current);
         }
         let Some(copy) = copy else { continue };

@@ -33,7 +33,7 @@ impl Cover {
         }
         let is_too_long = self.scopes.len() > MAX_PERMITTED_SCOPES;
         for prefix in self.candidates() {
-            if is_too_long || !self.denied.contains(&prefix) && may_read(&prefix)? {
+            if is_too_long || (!self.denied.contains(&prefix) && may_read(&prefix)?) {
                 self.insert(Scope::Prefix(prefix));
                 break;
             }

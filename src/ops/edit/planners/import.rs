@@ -186,11 +186,11 @@ impl Import<'_> {
         let mut change = Change::put(wanted.key.clone(), wanted.value.clone(), lease, current);
         // The import can grant a lease only if the file has its TTL. The output of `get` has no
         // TTLs, so its leases must still exist in the cluster.
-        let has_lease = match self.file {
-            _ if lease == 0 => true,
-            KeyFile::Get(_) => review.survey.has_lease(lease)?,
-            file => file.ttl(lease).is_some(),
-        };
+        let has_lease = lease == 0
+            || match self.file {
+                KeyFile::Get(_) => review.survey.has_lease(lease)?,
+                file => file.ttl(lease).is_some(),
+            };
         if !has_lease {
             change.set_action(Action::Expired);
         } else if change.action() == Action::Overwrite && !self.overwrite {

@@ -79,7 +79,10 @@ impl Undo {
     /// Returns the revision of the value that `change` removes.
     fn undone_put(&self, change: &Change) -> Option<i64> {
         let removes_value = matches!(change.action(), Action::Delete | Action::Overwrite);
-        self.get(&change.key).filter(|_| removes_value).map(|write| write.left)
+        if !removes_value {
+            return None;
+        }
+        self.get(&change.key).map(|write| write.left)
     }
 }
 
@@ -94,6 +97,26 @@ async fn readable(client: &Client, selector: &Selector) -> Result<Selector, Erro
     })
 }
 
+/// Hashes the value of each event's key. `at` maps the event's revision to the one to read.
+async fn hash_values(
+    reader: &mut Writer<'_>,
+    hasher: &RandomState,
+    events: &[Event],
+    at: fn(i64) -> i64,
+) -> Result<Vec<Option<u64>>, Error> {
+    let read = |(key, revision): &Event| RangeRequest {
+        revision: at(*revision),
+        ..RangeRequest::new(key)
+    };
+    let mut hashes = Vec::new();
+    for batch in events.chunks(BATCH_KEYS) {
+        for pair in reader.ranges(batch.iter().map(read).collect()).await? {
+            hashes.push(pair.map(|pair| hasher.hash_one(pair.value)));
+        }
+    }
+    Ok(hashes)
+}
+
 impl<'a> Moves<'a> {
     async fn read(
         undo: &'a Undo,
@@ -106,22 +129,12 @@ impl<'a> Moves<'a> {
         if puts.is_empty() {
             deletions.clear();
         }
-        let (mut reader, hasher) = (Writer::new(client), RandomState::new());
-        let mut hashes = async |events: &[Event], at: fn(i64) -> i64| {
-            let mut hashes = Vec::new();
-            for batch in events.chunks(BATCH_KEYS) {
-                let read = |(key, revision): &Event| RangeRequest {
-                    revision: at(*revision),
-                    ..RangeRequest::new(key)
-                };
-                let pairs = reader.ranges(batch.iter().map(read).collect()).await?;
-                hashes.extend(pairs.into_iter().map(|it| it.map(|it| hasher.hash_one(it.value))));
-            }
-            Ok::<_, Error>(hashes)
-        };
-        let deleted = hashes(&deletions, |revision| revision - 1).await?;
-        let current = hashes(&deletions, |_| 0).await?;
-        let removed = hashes(&puts, |revision| revision).await?;
+        let mut reader = Writer::new(client);
+        let hasher = RandomState::new();
+        let deleted =
+            hash_values(&mut reader, &hasher, &deletions, |revision| revision - 1).await?;
+        let current = hash_values(&mut reader, &hasher, &deletions, |_| 0).await?;
+        let removed = hash_values(&mut reader, &hasher, &puts, |revision| revision).await?;
         let states = deletions.into_iter().zip(deleted).zip(current);
         Ok(Self {
             undo,
@@ -134,16 +147,20 @@ impl<'a> Moves<'a> {
         let mut written = HashSet::new();
         for change in plan.changes()? {
             let change = change?;
-            written.extend(change.writes().then_some(change.key));
+            if change.writes() {
+                written.insert(change.key);
+            }
         }
         // The revisions that deleted a key which does not come back.
         let mut lossy = HashSet::new();
         let mut sources = HashMap::<_, Sources>::new();
         for ((key, revision), value, is_back) in &self.deletions {
             let sources = sources.entry((*revision, *value)).or_default();
+            if *is_back {
+                continue;
+            }
             // The first revision whose write of this key is undone.
             match self.undo.get(key).map(|write| write.before + 1) {
-                _ if *is_back => {}
                 Some(first) if first == *revision && written.contains(key) => {
                     sources.planned.push_back(key.clone());
                 }

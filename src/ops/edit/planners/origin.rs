@@ -40,7 +40,10 @@ pub(crate) async fn find_mismatch(
         (_, Some(sample)) => sample,
     };
     if let Some(reply) = read_at(client, sample.key.clone(), revision).await? {
-        return Ok((reply.kvs.first() != Some(sample)).then(|| Mismatch::Key(sample.key.clone())));
+        if reply.kvs.first() == Some(sample) {
+            return Ok(None);
+        }
+        return Ok(Some(Mismatch::Key(sample.key.clone())));
     }
     if revert.lineage == Lineage::Shared {
         return Ok(None);

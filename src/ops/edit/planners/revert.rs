@@ -79,10 +79,12 @@ pub(super) fn restore(
     review: &mut Review<'_>,
 ) -> Result<Change, EditError> {
     let put = |lease| Change::put(past.key.clone(), past.value.clone(), lease, current);
-    Ok(match put(past.lease) {
-        change if !change.writes() || past.lease == 0 => change,
-        change if review.survey.has_lease(past.lease)? => change,
-        _ if restore_expired => put(0),
-        change => Change { action: Action::Expired.into(), ..change },
-    })
+    let change = put(past.lease);
+    if !change.writes() || past.lease == 0 || review.survey.has_lease(past.lease)? {
+        return Ok(change);
+    }
+    if restore_expired {
+        return Ok(put(0));
+    }
+    Ok(Change { action: Action::Expired.into(), ..change })
 }

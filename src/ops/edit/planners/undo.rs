@@ -136,10 +136,14 @@ async fn find_unchanged(
     current: &[Option<KeyValue>],
 ) -> Result<Vec<bool>, Error> {
     let mut unchanged = Vec::new();
-    let (mut rewritten, mut reads) = (Vec::new(), Vec::new());
+    let mut rewritten = Vec::new();
+    let mut reads = Vec::new();
     for (index, ((key, write), pair)) in batch.iter().zip(current).enumerate() {
         unchanged.push(pair.as_ref().map_or(0, |pair| pair.mod_revision) == write.left);
-        if let Some(pair) = pair.as_ref().filter(|_| write.left != 0 && !unchanged[index]) {
+        if let Some(pair) = pair
+            && write.left != 0
+            && !unchanged[index]
+        {
             rewritten.push((index, pair));
             reads.push(RangeRequest { revision: write.left, ..RangeRequest::new(key) });
         }

@@ -29,7 +29,10 @@ impl ClusterOwners {
         if location.is_cluster_custom_resource() {
             self.uids.insert(key.to_vec(), object.uid.clone());
         }
-        for owner in object.owners.iter().filter(|_| !location.is_plain_data()) {
+        if location.is_plain_data() {
+            return;
+        }
+        for owner in &object.owners {
             let dependent = match location.affected_namespace() {
                 Some(name) => Dependent::Namespace(name.to_vec()),
                 None => Dependent::Object(object.uid.clone()),
@@ -41,12 +44,17 @@ impl ClusterOwners {
     /// Returns the namespaces of the direct and indirect dependents of the objects under `keys`.
     pub(super) fn namespaces(&self, keys: &[Vec<u8>]) -> Vec<Vec<u8>> {
         let mut pending: Vec<_> = keys.iter().filter_map(|key| self.uids.get(key)).collect();
-        let (mut seen, mut namespaces) = (HashSet::new(), Vec::new());
+        let mut seen = HashSet::new();
+        let mut namespaces = Vec::new();
         while let Some(uid) = pending.pop() {
             for dependent in self.dependents.get(uid).into_iter().flatten() {
                 match dependent {
                     Dependent::Namespace(name) => namespaces.push(name.clone()),
-                    Dependent::Object(uid) => pending.extend(seen.insert(uid).then_some(uid)),
+                    Dependent::Object(uid) => {
+                        if seen.insert(uid) {
+                            pending.push(uid);
+                        }
+                    }
                 }
             }
         }

@@ -45,14 +45,17 @@ pub(super) fn find_unreadable(
             _ => key.as_ref().is_some_and(|key| !key.is_kms()),
         };
     let is_like_old = old.is_some_and(|old| decoder.encryption_key(&old.value) == key);
-    let is_unused = match by_configuration || is_like_old {
-        true => Some(false),
-        false => survey.is_unused(location, &key)?,
+    let is_unused = if by_configuration || is_like_old {
+        Some(false)
+    } else {
+        survey.is_unused(location, &key)?
     };
-    let unreadable = Unreadable {
-        key: key.map(|it| it.to_string()),
+    if !by_configuration && is_unused == Some(false) {
+        return Ok(None);
+    }
+    Ok(Some(Unreadable {
+        key: key.map(|key| key.to_string()),
         by_configuration,
         is_unchecked: is_unused.is_none(),
-    };
-    Ok((by_configuration || is_unused != Some(false)).then_some(unreadable))
+    }))
 }

@@ -140,17 +140,23 @@ impl<'a> ObjectReview<'a> {
             (Inspection::Encrypted, _) if location.is_some_and(|it| !it.is_plain_data()) => {
                 Some(Risk::Undecodable)
             }
-            _ if location.is_some_and(|it| it.usually_has_finalizers()) => Some(Risk::Undecodable),
-            _ => Some(Risk::Unchecked),
+            _ => {
+                let usually_has_finalizers = location.is_some_and(|it| it.usually_has_finalizers());
+                Some(if usually_has_finalizers { Risk::Undecodable } else { Risk::Unchecked })
+            }
         };
         found.risks.extend(risk);
         if let Some((new, location)) = new.zip(location) {
             found.unreadable = find_unreadable(survey, location, old, new, &after)?;
-            found.risks.extend(found.unreadable.as_ref().map(|_| Risk::EncryptionKey));
+            if found.unreadable.is_some() {
+                found.risks.push(Risk::EncryptionKey);
+            }
         }
         let [old_uid, new_uid] = [&before, &after].map(|it| it.object().map(|it| &it.uid));
         let changes_uid = old_uid != new_uid;
-        found.effect.replacement.removed = old_uid.filter(|_| changes_uid).cloned();
+        if changes_uid {
+            found.effect.replacement.removed = old_uid.cloned();
+        }
         if let Inspection::Object(new) = after {
             found.risks.extend(self.release_risk(survey, location, before.object(), &new)?);
             match (&new.storage, location) {
@@ -170,8 +176,9 @@ impl<'a> ObjectReview<'a> {
                 found.claim_key = key.clone();
             }
             found.effect.claim = new.is_claim.then(|| new.uid.clone());
-            found.effect.replacement.added =
-                location.filter(|_| changes_uid).map(|location| (new, location.root.to_vec()));
+            if changes_uid && let Some(location) = location {
+                found.effect.replacement.added = Some((new, location.root.to_vec()));
+            }
         }
         Ok(found)
     }
@@ -205,8 +212,10 @@ impl<'a> ObjectReview<'a> {
                 new.is_erased_on_release && (!old.is_erased_on_release || old.claim.is_none())
             }
         };
-        Ok((is_at_risk && !survey.objects(location.root, None)?.uids.contains(claim))
-            .then_some(risk))
+        if !is_at_risk || survey.objects(location.root, None)?.uids.contains(claim) {
+            return Ok(None);
+        }
+        Ok(Some(risk))
     }
 
     /// Returns the risk of deleting an object, or of giving it another UID.
@@ -265,14 +274,16 @@ impl<'a> ObjectReview<'a> {
             && (new.owners.is_empty() || has_live_owner(survey)?);
         let starts_deletion = new.is_terminating && !old.is_terminating;
         let changes_owners = !new.owners.is_empty() && new.owners != old.owners;
-        if !starts_deletion && !changes_owners
-            || !self.removal_risk(survey, location, old)?.is_some_and(Risk::is_blocking)
-        {
+        if !starts_deletion && !changes_owners {
             return Ok(None);
         }
-        let Some(location) = location.filter(|_| !starts_deletion) else {
+        if !self.removal_risk(survey, location, old)?.is_some_and(Risk::is_blocking) {
+            return Ok(None);
+        }
+        if starts_deletion {
             return Ok(Some(Risk::Collection));
-        };
+        }
+        let Some(location) = location else { return Ok(Some(Risk::Collection)) };
         if !has_live_owner(survey)? {
             let owners = (new.owners.clone(), location.root.to_vec());
             found.effect.replacement.absent_owners = Some(owners);

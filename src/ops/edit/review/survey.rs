@@ -183,7 +183,7 @@ impl<'a> Survey<'a> {
                     })?;
             }
         }
-        let is_known = has_evidence || !has_objects && (is_readable || name.is_none());
+        let is_known = has_evidence || (!has_objects && (is_readable || name.is_none()));
         let is_unused = is_known.then_some(has_objects && !is_used);
         Ok(*self.encryption_keys.entry(entry).or_insert(is_unused))
     }
@@ -232,7 +232,9 @@ impl<'a> Survey<'a> {
                     if let Some(location) = location {
                         objects.cluster_owners.add(&pair.key, location, &object);
                     }
-                    if let Some(claim) = claim.filter(|_| object.is_bound) {
+                    if object.is_bound
+                        && let Some(claim) = claim
+                    {
                         objects.claims.entry(claim).or_default().is_terminating =
                             object.is_terminating;
                     }

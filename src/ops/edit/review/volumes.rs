@@ -70,10 +70,12 @@ impl VolumesAtRisk {
             if !may_erase_volumes(&survey, root, [start, end])? {
                 continue;
             }
-            let selector = match is_key {
-                true => Selector::key(start),
-                false if enclosing.starts_with(root) => Selector::prefix(enclosing),
-                false => Selector::prefix(root),
+            let selector = if is_key {
+                Selector::key(start)
+            } else if enclosing.starts_with(root) {
+                Selector::prefix(enclosing)
+            } else {
+                Selector::prefix(root)
             };
             survey.scan(&selector, Fetch::Keys, &mut |pair| {
                 if !is_before_end(&pair.key) {
@@ -115,7 +117,8 @@ fn find_roots(
     known: &Root,
     [start, end]: [&[u8]; 2],
 ) -> Result<Vec<Vec<u8>>, SourceError> {
-    let (mut roots, mut start) = (Vec::new(), start.to_vec());
+    let mut roots = Vec::new();
+    let mut start = start.to_vec();
     while (end == b"\0" || &start[..] < end)
         && let Some(pair) = survey.first([&start, end], Fetch::Keys)?
         && let Some(Location { root, .. }) = Location::of(known, &pair.key)

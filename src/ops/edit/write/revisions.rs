@@ -53,15 +53,17 @@ impl FromStr for Revisions {
     type Err = &'static str;
 
     fn from_str(text: &str) -> Result<Self, Self::Err> {
-        let parse = |item: &str| {
-            let (start, end) = item.split_once('-').unwrap_or((item, item));
-            let start: i64 = start.parse().ok()?;
-            let end = if end.is_empty() { i64::MAX } else { end.parse().ok()? };
-            (1..=end).contains(&start).then_some(start..=end)
-        };
-        let all: Option<Self> = text.split(',').map(parse).collect();
+        let all: Option<Self> = text.split(',').map(parse_range).collect();
         all.ok_or("expected revisions, such as 11 or 11,13-20")
     }
+}
+
+/// Parses `N`, `N-M`, or the open range `N-`.
+fn parse_range(item: &str) -> Option<RangeInclusive<i64>> {
+    let (start, end) = item.split_once('-').unwrap_or((item, item));
+    let start: i64 = start.parse().ok()?;
+    let end = if end.is_empty() { i64::MAX } else { end.parse().ok()? };
+    (1..=end).contains(&start).then_some(start..=end)
 }
 
 impl fmt::Display for Revisions {

@@ -145,7 +145,9 @@ impl<'a> Writer<'a> {
     ) -> Result<(), Error> {
         let (mut queue, skipped): (VecDeque<_>, _) = changes.into_iter().partition(Change::writes);
         skipped.into_iter().for_each(&mut *done);
-        if let (0, Some(first)) = (self.revision, queue.front()) {
+        if self.revision == 0
+            && let Some(first) = queue.front()
+        {
             // Get the current revision before the first write. If a reply is lost, `unapplied`
             // searches the keys' history from this revision on.
             let range =
