@@ -4,9 +4,10 @@ use std::path::Path;
 use std::time::Duration;
 
 use super::compact::{self, Estimate};
-use super::database::{self, Request};
+use super::database::{self, Replayed, Request};
 use super::leases::FALLBACK_TTL;
-use crate::backup::format::reason;
+use crate::backup::format::{Header, reason};
+use crate::backup::select::Selection;
 use crate::backup::{Backup, BackupTime, Error, Keyring, OnProgress, Target};
 use crate::base::diagnostic::Diagnostic;
 use crate::base::disk::{AtomicFile, OnDisk, Open, Storage, Unsynced, parent_of};
@@ -92,18 +93,10 @@ impl Backup {
         file.write_at(&trailer::digest(&*file.window(length)?, length)?, length)?;
         output.keep_existing().commit().map_err(failed())?;
 
+        let head = chain.head()?;
         let imprecise = selection.imprecision.is_some();
-        let mut warnings = Vec::from_iter(selection.imprecision);
-        let origin = &chain.head()?.origin;
-        if point.revision < origin.revision {
-            warnings.push(format!(
-                "revision {} comes from the snapshot of revision {}, so the result has the users, \
-                 roles and leases of {}",
-                point.revision,
-                origin.revision,
-                BackupTime(origin.time)
-            ));
-        }
+        let mut warnings = Vec::from_iter(selection.imprecision.clone());
+        warnings.extend(later_snapshot_warning(point.revision, head));
         if drops_unasked {
             warnings.push(format!(
                 "the old revisions are left out, because {} could exceed the quota; `ekutl \
@@ -111,38 +104,9 @@ impl Backup {
                 humanize(whole)
             ));
         }
-        if !replayed.estimated_leases.is_empty() {
-            warnings.push(format!(
-                "the backup could not look up the TTL of {} of the leases, which get {} seconds",
-                replayed.estimated_leases.len(),
-                FALLBACK_TTL.max(min_ttl)
-            ));
-        }
-        warnings.extend(replayed.alarms.iter().map(|alarm| {
-            format!(
-                "the chain's snapshot has a {alarm} alarm, so the restored cluster rejects writes \
-                 until you run `ekctl alarm disarm --endpoints CLIENT_URLS`"
-            )
-        }));
-        if target == Target::Latest
-            && let [.., previous, _] = &self.chains[..]
-            && previous.is_unreadable
-            && let Some(problem) = &previous.end_problem
-        {
-            warnings.push(format!("the previous chain was not checked for later data: {problem}"));
-        }
-        if let Some(due) =
-            chain.head()?.state.due.as_ref().filter(|it| it.reason == reason::AUTH_CHANGED)
-            && (selection.point.revision == chain.head()?.state.revision
-                || replayed.time >= Some(due.time))
-            && selection.index + 1 == self.chains.len()
-        {
-            warnings.push(format!(
-                "users or roles changed by {}, but the result has those of {}",
-                BackupTime(due.time),
-                BackupTime(chain.head()?.origin.time)
-            ));
-        }
+        warnings.extend(replay_warnings(&replayed, min_ttl));
+        warnings.extend(self.unreadable_chain_warning(target));
+        warnings.extend(self.auth_warning(&selection, head, &replayed));
         warnings.extend(self.history_warning(target, selection.index));
         Ok(Restored {
             revision: selection.point.revision,
@@ -181,6 +145,40 @@ impl Backup {
         error
     }
 
+    /// Warns if the latest state may be in the previous chain, which could not be read.
+    fn unreadable_chain_warning(&self, target: Target) -> Option<String> {
+        let [.., previous, _] = &self.chains[..] else { return None };
+        if target != Target::Latest || !previous.is_unreadable {
+            return None;
+        }
+        let problem = previous.end_problem.as_ref()?;
+        Some(format!("the previous chain was not checked for later data: {problem}"))
+    }
+
+    /// Warns if the result lacks a change of users or roles that no snapshot has recorded yet.
+    fn auth_warning(
+        &self,
+        selection: &Selection,
+        head: &Header,
+        replayed: &Replayed,
+    ) -> Option<String> {
+        let due = head.state.due.as_ref()?;
+        let is_newest_chain = selection.index + 1 == self.chains.len();
+        if due.reason != reason::AUTH_CHANGED || !is_newest_chain {
+            return None;
+        }
+        let is_at_end = selection.point.revision == head.state.revision;
+        let is_after_change = replayed.time >= Some(due.time);
+        if !is_at_end && !is_after_change {
+            return None;
+        }
+        Some(format!(
+            "users or roles changed by {}, but the result has those of {}",
+            BackupTime(due.time),
+            BackupTime(head.origin.time)
+        ))
+    }
+
     /// Warns if the user may have meant the other side of a change of history.
     pub(in crate::backup) fn history_warning(
         &self,
@@ -206,6 +204,38 @@ impl Backup {
             others.next()?.name
         ))
     }
+}
+
+/// Warns if `revision` is older than the snapshot that it comes from.
+fn later_snapshot_warning(revision: i64, Header { origin, .. }: &Header) -> Option<String> {
+    if revision >= origin.revision {
+        return None;
+    }
+    Some(format!(
+        "revision {revision} comes from the snapshot of revision {}, so the result has the users, \
+         roles and leases of {}",
+        origin.revision,
+        BackupTime(origin.time)
+    ))
+}
+
+/// Warns of the leases whose TTL is unknown, and of each alarm.
+fn replay_warnings(replayed: &Replayed, min_ttl: i64) -> Vec<String> {
+    let mut warnings = Vec::new();
+    if !replayed.estimated_leases.is_empty() {
+        warnings.push(format!(
+            "the backup could not look up the TTL of {} of the leases, which get {} seconds",
+            replayed.estimated_leases.len(),
+            FALLBACK_TTL.max(min_ttl)
+        ));
+    }
+    for alarm in &replayed.alarms {
+        warnings.push(format!(
+            "the chain's snapshot has a {alarm} alarm, so the restored cluster rejects writes \
+             until you run `ekctl alarm disarm --endpoints CLIENT_URLS`"
+        ));
+    }
+    warnings
 }
 
 /// Returns whether a cluster that was within its quota may exceed it with the history.
