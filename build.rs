@@ -1,4 +1,5 @@
 //! Compiles `proto/` without protoc into messages, tonic clients and the field tables of `pb`.
+//! It also makes the debug programs start faster.
 
 use std::collections::BTreeSet;
 use std::env;
@@ -31,6 +32,18 @@ fn main() -> Result<(), Box<dyn std::error::Error>> {
         Path::new(&out).join("etcdserverpb.rs").exists(),
         "generated code is where pb expects it"
     );
+    link_debug_programs_at_fixed_address()?;
+    Ok(())
+}
+
+/// The tests start the programs thousands of times, and each start of a position-independent debug
+/// build applies 300,000 relocations.
+fn link_debug_programs_at_fixed_address() -> Result<(), env::VarError> {
+    let is_static = env::var("CARGO_CFG_TARGET_FEATURE").is_ok_and(|it| it.contains("crt-static"));
+    if env::var("PROFILE")? == "debug" && env::var("CARGO_CFG_TARGET_OS")? == "linux" && !is_static
+    {
+        println!("cargo:rustc-link-arg-bins=-no-pie");
+    }
     Ok(())
 }
 
