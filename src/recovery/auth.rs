@@ -48,13 +48,15 @@ impl From<AuthListing> for Accounts {
 /// Reads the auth configuration, including changes that are only in the WAL.
 pub(crate) fn list(input: Input<'_>) -> Result<AuthListing, Error> {
     input.open(|image, mut log| {
-        let (mut buckets, mut partial) = (read_buckets(image), false);
+        let mut buckets = read_buckets(image);
+        let mut partial = false;
         if let Some(log) = &mut log {
             log.drop_uncommitted(&buckets);
-            let (mut applied, last) =
-                (buckets.meta().consistent_index.unwrap_or(0), log.last_index());
+            let mut applied = buckets.meta().consistent_index.unwrap_or(0);
+            let last = log.last_index();
             if buckets.auth_is_damaged() && log.initial_run_end() == Some(last) && last >= applied {
-                (buckets, applied) = (buckets.initial(), 0);
+                buckets = buckets.initial();
+                applied = 0;
             }
             if applied < last {
                 partial = log.run_end(applied + 1) != Some(last);
@@ -96,14 +98,14 @@ pub(crate) fn reset_root(
     salvage_with(input, out, &options, |buckets, report| {
         if let Some(problem) = report.problems.first() {
             let problem = problem.clone();
-            return Err(match report.has_unread_wal {
-                true => Error::UnreadWal(problem),
-                false => Error::Incomplete(problem),
-            });
+            if report.has_unread_wal {
+                return Err(Error::UnreadWal(problem));
+            }
+            return Err(Error::Incomplete(problem));
         }
         let mut root = ensure_root(buckets);
-        (root.password, root.options) =
-            (hash.clone().into(), Some(UserAddOptions { no_password: false }));
+        root.password = hash.clone().into();
+        root.options = Some(UserAddOptions { no_password: false });
         buckets.set(Bucket::AuthUsers, ROOT.as_bytes(), root.encode_to_vec());
         // As with any password change, a new auth revision makes earlier JWTs outdated.
         let revision = buckets.auth_revision() + 1;

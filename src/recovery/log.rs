@@ -95,12 +95,14 @@ impl Log {
         let access = if no_mmap || is_live { Access::Positioned } else { Access::Mapped };
         let mut wal = open(directory, access)?;
         let mut summary = Summary::scan(&wal, None);
-        for pause in REREAD_PAUSES.into_iter().filter(|_| is_live) {
-            // A record that the server was writing is whole by now. Real damage stays.
-            let Some(until) = summary.first_break else { break };
-            std::thread::sleep(pause);
-            wal = open(directory, access)?;
-            summary = Summary::scan(&wal, Some(until));
+        if is_live {
+            for pause in REREAD_PAUSES {
+                // A record that the server was writing is whole by now. Real damage stays.
+                let Some(until) = summary.first_break else { break };
+                std::thread::sleep(pause);
+                wal = open(directory, access)?;
+                summary = Summary::scan(&wal, Some(until));
+            }
         }
         for (_, kind) in &snap_files {
             if let FileKind::Snap(Some(name)) = kind {
@@ -135,7 +137,7 @@ impl Log {
 
     /// Returns the end of the run that starts from an empty key space, if the WAL has one.
     pub(crate) fn initial_run_end(&self) -> Option<u64> {
-        self.run_end(1).filter(|_| !self.summary.restored)
+        if self.summary.restored { None } else { self.run_end(1) }
     }
 
     /// Returns the index of the newest committed snapshot record, or 0.
@@ -208,7 +210,8 @@ impl Log {
     fn initial_roster(&self, buckets: &Buckets, applied: u64) -> (Roster, u64) {
         let members: Vec<_> = buckets.members().collect();
         let removed: Vec<_> = buckets.removed_members().collect();
-        let (snap, empty) = (self.snap.as_ref(), ConfState::default());
+        let snap = self.snap.as_ref();
+        let empty = ConfState::default();
         let snapshot = self.summary.snapshot().and_then(|record| {
             let state = record.conf_state.as_ref().or(snap.map(|snap| &snap.conf_state))?;
             Some((state, record.index))
@@ -258,7 +261,8 @@ impl Log {
         &self,
         index: u64,
     ) -> Result<Vec<Option<InternalRaftRequest>>, Error> {
-        let (runs, mut found) = (self.summary.discarded.iter(), Vec::new());
+        let runs = self.summary.discarded.iter();
+        let mut found = Vec::new();
         for &at in runs.filter(|run| run.first == index).flat_map(|run| &run.positions) {
             read_on(&mut Cursor::unchecked(&self.wal, at), at, &mut |entry| {
                 found.push(entry.request());
@@ -315,7 +319,8 @@ fn read_on(
 impl Summary {
     /// Stops early after the record at `until`, if that and all before it in its segment are valid.
     fn scan(wal: &Wal, until: Option<(SegmentName, u64)>) -> Self {
-        let (mut summary, mut end) = (Self::default(), None);
+        let mut summary = Self::default();
+        let mut end = None;
         let count = wal.segments().len();
         let mut cursor = Cursor::looking_ahead(wal);
         let place = |at: Position| wal.segments().get(at.segment).map(|one| (one.name, at.offset));
@@ -380,7 +385,7 @@ impl Summary {
                 if *self.metadata.get_or_insert(found) != found {
                     // Real metadata comes directly after the crc record, within 24 bytes.
                     self.foreign_segment =
-                        Some(located.at.segment).filter(|_| located.at.offset <= 24);
+                        if located.at.offset <= 24 { Some(located.at.segment) } else { None };
                     return None;
                 }
             }

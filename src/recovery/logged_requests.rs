@@ -58,7 +58,8 @@ impl<'a> LoggedRequests<'a> {
     }
 
     fn add_replayed(&mut self) {
-        let (replay, journal) = (self.replay, self.replay.journal);
+        let replay = self.replay;
+        let journal = self.replay.journal;
         for (number, write) in replay.writes.iter().enumerate() {
             let key = journal.keys.name(write.key);
             let may_be_stored = || {
@@ -75,7 +76,8 @@ impl<'a> LoggedRequests<'a> {
 
     /// Returns the last index at which a key may exist that the replay does not know.
     fn unknown_keys_through(&self) -> u64 {
-        let (replay, journal) = (self.replay, self.replay.journal);
+        let replay = self.replay;
+        let journal = self.replay.journal;
         let horizons = replay.unlogged_revisions().map(|span| journal.coverage.horizon(span));
         let Some(horizon) = horizons.max() else { return 0 };
         let first = replay.writes.partition_point(|write| replay.span_of(write).low <= horizon);
@@ -95,10 +97,10 @@ impl<'a> LoggedRequests<'a> {
         let filters: Vec<_> = filters.collect();
         let mut found = Vec::new();
         self.replay.journal.sources.logs.each_entry(0..=last, |entry| {
-            let is_touched = filters.iter().any(|filter| filter.touched_by(entry));
-            let Some(request) = is_touched.then(|| entry.request()).flatten() else {
+            if !filters.iter().any(|filter| filter.touched_by(entry)) {
                 return Ok(());
-            };
+            }
+            let Some(request) = entry.request() else { return Ok(()) };
             let index = entry.index;
             let is_listed = || self.all.binary_search_by_key(&index, |it| it.index).is_ok();
             let mut add =
@@ -148,12 +150,12 @@ impl<'a> LoggedRequests<'a> {
                 Op::LeaseRevoke(revoke) => (None, RequestKind::LeaseEnd { lease: revoke.id }),
                 _ => return,
             };
-            let kind = match kind {
-                _ if request.txn.is_none() => kind,
-                RequestKind::RangeDelete { key, range_end } => {
-                    RequestKind::TransactionWithRange { key, range_end }
-                }
-                _ => RequestKind::Transaction,
+            let kind = if request.txn.is_none() {
+                kind
+            } else if let RequestKind::RangeDelete { key, range_end } = kind {
+                RequestKind::TransactionWithRange { key, range_end }
+            } else {
+                RequestKind::Transaction
             };
             let sender = self.receivers.identify(request.header.clone(), logged.index, kind);
             writes.push(RequestedWrite { put, is_create, sender });

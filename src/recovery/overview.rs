@@ -153,7 +153,8 @@ impl Overview {
     fn of_database(database: &Database<'_>) -> (Self, Buckets) {
         let buckets = read_opened_buckets(database.reader().image());
         let meta = buckets.are_intact(&[Bucket::Meta]).then(|| buckets.meta());
-        let version = buckets.cluster_version().filter(|_| buckets.are_intact(&[Bucket::Cluster]));
+        let version =
+            if buckets.are_intact(&[Bucket::Cluster]) { buckets.cluster_version() } else { None };
         let mut overview = Self {
             live: database.live,
             members: rows(&buckets, Bucket::Members),
@@ -188,7 +189,9 @@ impl Overview {
 
     /// A truncation explains every other problem of a file.
     fn check_length(&mut self, file: &Path) {
-        if let Some((expected, found)) = inspect::truncation(file).filter(|_| !self.live) {
+        if let Some((expected, found)) = inspect::truncation(file)
+            && !self.live
+        {
             let file = file.display();
             self.problems =
                 vec![format!("{file} is truncated: expected {expected} bytes, found {found}")];
@@ -229,11 +232,13 @@ impl Overview {
             let own = stored_members(&report).remove(&writer.node_id);
             self.member_name = own.and_then(|own| own.name).filter(|name| !name.is_empty());
         }
-        let damage = log.summary.damaged.then(|| "some records are damaged or missing".to_owned());
         // A member that has not heard from a leader yet has no entry to lose.
         let is_new = first_index.is_none() && self.consistent_index == Some(0);
-        let end = log.end_problem(self.consistent_index, false).filter(|_| !is_new);
-        if let Some(problem) = end.or(damage) {
+        let mut problem = if is_new { None } else { log.end_problem(self.consistent_index, false) };
+        if problem.is_none() && log.summary.damaged {
+            problem = Some("some records are damaged or missing".to_owned());
+        }
+        if let Some(problem) = problem {
             self.problems.push(format!("{folder}: {problem}"));
             return Ok(());
         }
@@ -241,7 +246,8 @@ impl Overview {
         if log.v2_store().is_some() || log.run_end(1).unwrap_or(0) >= log.snapshot_index() {
             self.max_v2_keys = Some(v2_keys::count(&log)?);
         } else if expects_snap_files(&directory.snap(), input.opening.no_mmap) {
-            let (folder, index) = (directory.snap(), log.snapshot_index());
+            let folder = directory.snap();
+            let index = log.snapshot_index();
             self.problems
                 .push(format!("{}: no readable .snap file for entry {index}", folder.display()));
         }

@@ -214,13 +214,15 @@ pub(super) fn merge(rows: &mut Vec<Row>, mut more: Vec<Row>) {
 pub(super) fn gaps(rows: &[Row], compacted: i64) -> Vec<Range<Revision>> {
     // A new store is at revision 1, which has no row.
     let base = compacted.max(1);
-    let (mut main, mut next) = (base, Revision::new(base + 1, 0));
+    let mut main = base;
+    let mut next = Revision::new(base + 1, 0);
     let mut gaps = Vec::new();
     for row in &rows[rows.partition_point(|row| row.main <= base)..] {
         if row.revision() != next && row.revision() != Revision::new(main + 1, 0) {
             gaps.push(next..row.revision());
         }
-        (main, next) = (row.main, row.successor());
+        main = row.main;
+        next = row.successor();
     }
     gaps
 }

@@ -78,7 +78,8 @@ pub(super) fn write_database(
 pub(super) fn write_row(bulk: &mut Bulk, table: &Table<'_>, row: &Row) -> Result<(), Error> {
     let mut key = [b't'; Revision::LENGTH + 1];
     key[..Revision::LENGTH].copy_from_slice(&row.revision().encode());
-    Ok(bulk.put(&key[..Revision::LENGTH + usize::from(row.tombstone)], &table.bytes(row)?)?)
+    let key = if row.tombstone { &key[..] } else { &key[..Revision::LENGTH] };
+    Ok(bulk.put(key, &table.bytes(row)?)?)
 }
 
 /// A store without keys, which applies auth, alarm and lease entries as a server does.
@@ -98,7 +99,8 @@ impl ScratchStore {
         }
         let file = store_file(directory)?;
         write_database(&file, &buckets, |_| Ok(()))?;
-        let (path, options) = (file.path().to_owned(), bolt::Options::default());
+        let path = file.path().to_owned();
+        let options = bolt::Options::default();
         let loaded = store::load(Db::of_handle(file, &options)?, options)?;
         Ok(Self { replayer: Replayer::new(loaded, path)?, buckets, auth_suspended })
     }
@@ -169,7 +171,8 @@ impl Spill {
     ) -> Result<Row, Error> {
         let start = self.buffer.len();
         kv.encode(&mut self.buffer);
-        let (offset, length) = (self.written + start as u64, (self.buffer.len() - start) as u32);
+        let offset = self.written + start as u64;
+        let length = (self.buffer.len() - start) as u32;
         if self.buffer.len() >= SPILL_BUFFER_BYTES {
             self.flush()?;
         }

@@ -33,7 +33,8 @@ impl Span {
 
     /// Returns the revisions that a range of rows overlaps.
     pub(super) fn overlapping(rows: &Range<Revision>) -> Self {
-        Self::new(rows.start.main, (rows.end.main - i64::from(rows.end.sub == 0)).min(UNBOUNDED))
+        let last = if rows.end.sub == 0 { rows.end.main - 1 } else { rows.end.main };
+        Self::new(rows.start.main, last.min(UNBOUNDED))
     }
 
     pub(super) fn is_empty(self) -> bool {

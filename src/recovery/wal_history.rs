@@ -67,7 +67,8 @@ pub(crate) fn with_wal_history<T>(
         }
         let journal = Journal::read(&sources, &input.opening.temporary, None)?;
         let strict = if usage == WalUse::Attribution { solve_strictly(&journal)? } else { None };
-        let (is_strict, receivers) = (strict.is_some(), Receivers::of(&sources));
+        let is_strict = strict.is_some();
+        let receivers = Receivers::of(&sources);
         let timeline = strict.map_or_else(|| solve(&journal), Ok)?;
         let disagrees = !timeline.differences()?.is_empty();
         let has_unlisted = timeline.replay.last_unlisted_delete().is_some();
@@ -85,7 +86,9 @@ pub(crate) fn with_wal_history<T>(
             (disagrees, "the database disagrees with the WAL"),
             (has_unlisted, "too many deletes of the same keys have an unknown outcome"),
         ] {
-            warnings.extend(applies.then(|| format!("{warning}, so changes may be missing")));
+            if applies {
+                warnings.push(format!("{warning}, so changes may be missing"));
+            }
         }
         let cache = RefCell::default();
         Ok(read(&WalHistory { replay: timeline.replay, cache, is_strict, receivers, warnings }))
@@ -159,7 +162,9 @@ impl WalHistory<'_> {
         wanted: &dyn Fn(&[u8]) -> bool,
         earlier: &mut dyn FnMut(&[Change]),
     ) -> Result<DeletedKeys<Change>, Error> {
-        let (replay, mut keys, mut compacted) = (&self.replay, Vec::new(), 0);
+        let replay = &self.replay;
+        let mut keys = Vec::new();
+        let mut compacted = 0;
         for (key, changes) in self.collect(wanted)?.into_values() {
             let state = match (key, changes.last().map(|change| change.origin)) {
                 (Some(key), _) => replay.state(key),
@@ -171,10 +176,13 @@ impl WalHistory<'_> {
             }
             let last_put = changes.iter().rposition(|change| !change.is_delete && change.is_likely);
             let Some(at) = last_put.or(changes.iter().rposition(|change| !change.is_delete)) else {
-                compacted += u64::from(changes.iter().any(|change| change.is_proven));
+                if changes.iter().any(|change| change.is_proven) {
+                    compacted += 1;
+                }
                 continue;
             };
-            let (put, later) = (changes[at], &changes[at + 1..]);
+            let put = changes[at];
+            let later = &changes[at + 1..];
             let is_last = later.iter().all(|change| change.is_delete) && !self.has_gap_after(&put);
             let delete = later.first().filter(|delete| delete.is_proven && is_last);
             earlier(&changes[..at]);
@@ -204,11 +212,14 @@ impl WalHistory<'_> {
         })?;
         let mut keys = Vec::new();
         for (key, earlier) in found.keys.into_iter().zip(earlier) {
-            let doubtful = (!key.last_value.is_likely).then(|| self.pair(&key.last_value));
-            match doubtful.transpose()? {
-                Some(pair) if !selector.names(&pair.key) => left_out(&pair.key),
-                _ => keys.push((key, earlier)),
+            if !key.last_value.is_likely {
+                let pair = self.pair(&key.last_value)?;
+                if !selector.names(&pair.key) {
+                    left_out(&pair.key);
+                    continue;
+                }
             }
+            keys.push((key, earlier));
         }
         let keys = keys.into_iter().map(move |(key, earlier)| {
             let load = move |change: Change| {
@@ -231,7 +242,8 @@ impl WalHistory<'_> {
 
     /// Reads the key and the value of a change. A revision or a version that is unknown is 0.
     pub(crate) fn pair(&self, change: &Change) -> Result<KeyValue, Error> {
-        let (journal, mod_revision) = (self.replay.journal, change.revision.unwrap_or(0));
+        let journal = self.replay.journal;
+        let mod_revision = change.revision.unwrap_or(0);
         let mut pair = KeyValue { mod_revision, ..KeyValue::default() };
         match change.origin {
             Origin::Row(row) => {
@@ -257,7 +269,8 @@ impl WalHistory<'_> {
 
     /// Returns whether entries are missing that may have changed the key after `change`.
     fn has_gap_after(&self, change: &Change) -> bool {
-        let (replay, coverage) = (&self.replay, &self.replay.journal.coverage);
+        let replay = &self.replay;
+        let coverage = &self.replay.journal.coverage;
         match change.origin {
             Origin::Write(write) => replay.has_gap_after(&replay.writes[write]),
             Origin::Row(row) => {
@@ -272,8 +285,10 @@ impl WalHistory<'_> {
 
     /// Returns the changes of each wanted key, oldest first.
     fn collect(&self, wanted: impl Fn(&[u8]) -> bool) -> Result<ChangesByKey, Error> {
-        let (replay, mut found) = (&self.replay, ChangesByKey::new());
-        let (table, keys) = (&replay.journal.sources.table, &replay.journal.keys);
+        let replay = &self.replay;
+        let mut found = ChangesByKey::new();
+        let table = &replay.journal.sources.table;
+        let keys = &replay.journal.keys;
         for (number, write) in replay.writes.iter().enumerate() {
             if wanted(keys.name(write.key)) && replay.may_be_unstored(number) {
                 let entry = found
@@ -283,7 +298,7 @@ impl WalHistory<'_> {
                 entry.1.push(Change {
                     origin: Origin::Write(number),
                     is_delete: write.record.is_none(),
-                    revision: replay.span_of(write).exact().filter(|_| is_proven),
+                    revision: if is_proven { replay.span_of(write).exact() } else { None },
                     index: Some(replay.journal.index_of(write.step)),
                     is_proven,
                     is_likely: write.outcome != Outcome::Possible,
@@ -296,7 +311,8 @@ impl WalHistory<'_> {
                 {
                     let entry =
                         found.entry(kv.key.into()).or_insert((keys.key_of_row(number), Vec::new()));
-                    let (origin, revision) = (Origin::Row(number), Some(row.main));
+                    let origin = Origin::Row(number);
+                    let revision = Some(row.main);
                     entry.1.push(Change {
                         origin,
                         is_delete: row.tombstone,

@@ -30,10 +30,12 @@ pub(super) fn rows(bytes: &[u8], offset: u64, mut visit: impl FnMut(Row)) {
 
 fn row_at(bytes: &[u8], offset: u64) -> Option<Row> {
     let mut fields = Fields::new(bytes);
-    let (main, _, sub) = (fields.u64_be().ok()?, fields.u8(), fields.u64_be().ok()?);
+    let main = fields.u64_be().ok()?;
+    let _separator = fields.u8();
+    let sub = fields.u64_be().ok()?;
     let sub = i32::try_from(sub).ok()?;
     let tombstone = fields.rest().first() == Some(&b't');
-    let start = Revision::LENGTH + usize::from(tombstone);
+    let start = if tombstone { Revision::LENGTH + 1 } else { Revision::LENGTH };
     let value = key_value_prefix(bytes.get(start..)?)?;
     // A put repeats its revision in the value, so it survives a corrupt row key.
     let main = if tombstone { main.cast_signed() } else { KeyValue::decode(value).ok()?.modified };

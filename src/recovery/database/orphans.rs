@@ -122,7 +122,7 @@ impl<'p, 'i> Scan<'p, 'i> {
 
         // A carved row shows only that its own pages are readable.
         let page_size = u64::from(pages.tx.reader().page_size());
-        let mut next = id.0 + u64::from(pages.has_header(id));
+        let mut next = if pages.has_header(id) { id.0 + 1 } else { id.0 };
         for row in carved {
             self.empty_pages += (row.offset / page_size).min(self.total_pages).saturating_sub(next);
             next = next.max((row.offset + u64::from(row.length)).div_ceil(page_size));
@@ -162,7 +162,8 @@ impl<'p, 'i> Scan<'p, 'i> {
         self.rows.sort_unstable_by_key(|row| (row.main, row.sub, row.source));
         self.firsts.sort_unstable();
         self.lasts.sort_unstable();
-        let (mut current, mut compacted) = (Vec::new(), Vec::new());
+        let mut current = Vec::new();
+        let mut compacted = Vec::new();
         for copies in self.rows.chunk_by(|a, b| a.revision() == b.revision()) {
             let &[row, ..] = copies else { continue };
             let revision = row.revision();

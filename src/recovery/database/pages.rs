@@ -77,12 +77,13 @@ impl<'i> Pages<'i> {
     /// Returns all page IDs after the meta pages, except those in large holes of a sparse file.
     pub(super) fn ids(&self) -> impl Iterator<Item = Pgid> {
         let reader = self.tx.reader();
-        let next = move |id: &u64| match id + 1 {
-            next if next % 1024 != 0 => Some(next),
-            next => Some(
-                reader.image().data_from(reader.offset(Pgid(next)))?
-                    / u64::from(reader.page_size()),
-            ),
+        let next = move |id: &u64| {
+            let next = *id + 1;
+            if !next.is_multiple_of(1024) {
+                return Some(next);
+            }
+            let offset = reader.image().data_from(reader.offset(Pgid(next)))?;
+            Some(offset / u64::from(reader.page_size()))
         };
         std::iter::successors(Some(2), next).take_while(move |id| *id < self.count()).map(Pgid)
     }
@@ -94,7 +95,10 @@ impl<'i> Pages<'i> {
 
     /// Returns a child of a branch, if it starts with the key that the branch has for it.
     pub(super) fn child(&self, page: &Page<'_>, index: usize) -> Option<Page<'i>> {
-        let element = page.branch(index).ok().filter(|_| !page.is_leaf())?;
+        if page.is_leaf() {
+            return None;
+        }
+        let element = page.branch(index).ok()?;
         self.get(element.child).filter(|child| child.key(0) == Some(element.key))
     }
 

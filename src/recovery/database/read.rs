@@ -100,7 +100,8 @@ impl Database {
         for (number, mut walk) in walks.into_iter().enumerate() {
             let source = if number == 0 { Source::Tree } else { Source::OlderTree };
             for row in &mut walk.rows {
-                (row.source, row.trees) = (source, 1 << number);
+                row.source = source;
+                row.trees = 1 << number;
             }
             merge(&mut found.rows, walk.rows);
             used.iter_mut().zip(walk.used).for_each(|(used, now)| *used |= now);

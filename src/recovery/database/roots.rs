@@ -158,17 +158,18 @@ pub(super) fn read_commits<'i>(pages: &Pages<'i>) -> (Vec<Commit<'i>>, Buckets) 
     // Only these buckets outgrow the root page and have rows that identify their bucket.
     for bucket in [Bucket::Lease, Bucket::AuthUsers, Bucket::AuthRoles] {
         if lost.contains(&bucket) {
-            let belongs = |page: &Page<'_>| {
-                let valid =
-                    |index| page.leaf(index).is_ok_and(|row| is_valid(bucket, row.key, row.value));
-                page.is_leaf() && (0..page.count()).all(valid)
-            };
-            for page in pages.all().filter(belongs) {
+            for page in pages.all().filter(|page| is_leaf_of(bucket, page)) {
                 copy_rows(&page, bucket, &mut buckets);
             }
         }
     }
     (commits, buckets)
+}
+
+/// Returns whether `page` is a leaf whose rows are all valid in `bucket`.
+fn is_leaf_of(bucket: Bucket, page: &Page<'_>) -> bool {
+    let valid = |index| page.leaf(index).is_ok_and(|row| is_valid(bucket, row.key, row.value));
+    page.is_leaf() && (0..page.count()).all(valid)
 }
 
 /// Scans the file for root pages that no valid meta page names.
@@ -184,7 +185,8 @@ pub(super) fn orphaned_commits<'i>(pages: &Pages<'i>) -> impl Iterator<Item = Co
 /// Reads each bucket from ever older commits until one has it intact. Also returns the buckets for
 /// which no commit with a meta page does.
 fn combine<'i>(pages: &Pages<'i>, commits: &[Commit<'i>]) -> (Buckets, Vec<Bucket>) {
-    let (mut buckets, mut lost) = (Buckets::default(), Vec::new());
+    let mut buckets = Buckets::default();
+    let mut lost = Vec::new();
     buckets.unknown = commits.first().map(|commit| commit.unknown.clone()).unwrap_or_default();
     for bucket in Bucket::ALL.into_iter().filter(|bucket| *bucket != Bucket::Key) {
         let intact =

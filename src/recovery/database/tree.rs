@@ -128,11 +128,13 @@ impl Walk {
             compacted = gap.end.main;
         }
         let Leaves { rows, losses, used, .. } = leaves;
-        let index = match meta.consistent_index {
-            _ if !meta_is_intact => None,
+        let index = if !meta_is_intact {
+            None
+        } else if meta.consistent_index.is_none() && rows.is_empty() && losses.is_empty() {
             // etcd 3.4 stores no index before the first write.
-            None if rows.is_empty() && losses.is_empty() => Some(0),
-            stored => stored,
+            Some(0)
+        } else {
+            meta.consistent_index
         };
         let damaged = commit.damaged || !buckets.damaged.is_empty() || !holes.is_empty();
         let tree = Tree {
@@ -195,9 +197,13 @@ impl Leaves {
     /// A leaf with one of the sorted `rejected` rows counts as lost.
     fn read<'i>(pages: &Pages<'i>, root: &Root<'i>, rejected: &[Revision]) -> Self {
         let mut used = vec![false; pages.count() as usize];
-        let (mut rows, mut leaf, mut next) = (Vec::new(), Vec::new(), START);
+        let mut rows = Vec::new();
+        let mut leaf = Vec::new();
+        let mut next = START;
         // Each lost range with the depths of its pages.
-        let (mut lost, mut depths, mut leaf_depth) = (Vec::new(), Vec::new(), None);
+        let mut lost = Vec::new();
+        let mut depths = Vec::new();
+        let mut leaf_depth = None;
         let mut has_misplaced_page = false;
         let mut leaf_count = 0;
         pages.walk(root, &mut |step, depth| {

@@ -171,15 +171,17 @@ impl Request<'_> {
         let restored = self.content.revision;
         let elapsed = self.now.duration_since(SystemTime::UNIX_EPOCH + CLOCK_START);
         let clock = u64::try_from(elapsed.unwrap_or_default().as_millis()).unwrap_or(u64::MAX);
-        match old {
-            // Kubernetes data stays on the clock, so that a later restore passes it without old data.
-            Some(old) if !self.content.is_kubernetes || clock <= old.max(restored) => {
-                revision_bump(old.saturating_sub(restored))
-            }
-            _ if clock > restored => clock - restored,
-            // The backup is ahead of the clock. This bump still grows from one restore to the next.
-            _ => clock.max(REVISION_BUMP),
+        // Kubernetes data stays on the clock, so that a later restore passes it without old data.
+        if let Some(old) = old
+            && (!self.content.is_kubernetes || clock <= old.max(restored))
+        {
+            return revision_bump(old.saturating_sub(restored));
         }
+        if clock > restored {
+            return clock - restored;
+        }
+        // The backup is ahead of the clock. This bump still grows from one restore to the next.
+        clock.max(REVISION_BUMP)
     }
 
     /// Returns every reason against replacing `old`.
@@ -206,12 +208,17 @@ impl Request<'_> {
             return None;
         }
         let new = self.lowest_revision();
+        // After a bump, even the old revision itself stands for other data.
+        if let Some(old) = old
+            && old >= new
+            && old > self.content.revision.max(1)
+        {
+            return Some(Harm::RevisionFalls { old, new });
+        }
+        if self.bump.is_some() {
+            return None;
+        }
         match old {
-            // After a bump, even the old revision itself stands for other data.
-            Some(old) if old >= new && old > self.content.revision.max(1) => {
-                Some(Harm::RevisionFalls { old, new })
-            }
-            _ if self.bump.is_some() => None,
             None => Some(Harm::RevisionUnknown),
             // This member may lag behind the one that the API server has watched.
             Some(_) => self.content.is_kubernetes.then_some(Harm::KubernetesWithoutBump),

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use super::{Content, Decision, InPlaceTarget, NewTarget, TargetError};
 use crate::format::bolt::trailer;
 use crate::inspect::restored::newest_revision;
-use crate::inspect::{Database, OpenError, Opening};
+use crate::inspect::{OpenError, Opening};
 use crate::maintain::{
     self, OnDisk, Owner, Restore, RestoreError, RestoreSource, Restored, Storage,
 };
@@ -47,7 +47,7 @@ impl CheckedSource {
         opening: &Opening,
     ) -> Result<Option<[u8; 32]>, OpenError> {
         let Self::Opened(source) = self else { return Ok(None) };
-        let hash = |database: &Database<'_>| {
+        source.with_database(opening, |database| {
             let reader = database.reader();
             let image = reader.image();
             if is_verified
@@ -59,8 +59,7 @@ impl CheckedSource {
             // A member's file has unused space after its last page, and a snapshot has none.
             let used = reader.offset(reader.tx().meta().hwm).min(image.len());
             Ok(Some(trailer::digest(image, trailer::offset(image.len()).unwrap_or(used))?))
-        };
-        source.with_database(opening, hash)
+        })
     }
 
     pub(crate) fn restore(

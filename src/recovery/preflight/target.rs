@@ -168,7 +168,8 @@ fn lock_directory(data_dir: &Path) -> Result<Option<File>, RestoreError> {
 /// Returns the owner of the data, if this process is neither that user nor root.
 pub(crate) fn other_owner(data_dir: &Path) -> Option<u32> {
     let found = data_dir.join(layout::MEMBER).metadata().or_else(|_| data_dir.metadata());
-    let (owner, user) = (found.ok()?.uid(), geteuid());
+    let owner = found.ok()?.uid();
+    let user = geteuid();
     (!user.is_root() && user.as_raw() != owner).then_some(owner)
 }
 
@@ -231,7 +232,8 @@ fn find_separate_wal(
     data_dir: &Path,
     wal_dir: Option<&Path>,
 ) -> Result<Option<PathBuf>, RestoreError> {
-    let (disk, member) = (OnDisk::default(), data_dir.join(layout::MEMBER));
+    let disk = OnDisk::default();
+    let member = data_dir.join(layout::MEMBER);
     // The link is in the displaced member while a marker blocks the directory.
     let old = Marker::read(&disk, &member)?.map(|marker| data_dir.join(marker.displaced()));
     let inside = old.as_ref().unwrap_or(&member).join(layout::WAL_NAME);
@@ -267,10 +269,11 @@ fn is_link_or_mount(path: &Path) -> bool {
 fn check_level(path: &Path) -> Result<(), TargetError> {
     let has_member = path.join(layout::MEMBER).exists();
     let resolved = OnDisk::default().resolve(path);
-    let is_member = match resolved.ends_with(layout::MEMBER) {
-        true => has_member_files(path),
+    let is_member = if resolved.ends_with(layout::MEMBER) {
+        has_member_files(path)
+    } else {
         // A data directory can have its WAL in `wal`, so only the database proves a renamed one.
-        false => !has_member && path.join(layout::DATABASE_IN_MEMBER).is_file(),
+        !has_member && path.join(layout::DATABASE_IN_MEMBER).is_file()
     };
     if is_member {
         let spelled = if path.file_name() == resolved.file_name() { path } else { &resolved };
@@ -283,10 +286,10 @@ fn check_level(path: &Path) -> Result<(), TargetError> {
     let entries = path.read_dir().into_iter().flatten().flatten().map(|entry| entry.path());
     let mut inner = Vec::from_iter(entries.filter(|it| has_member_files(&it.join(layout::MEMBER))));
     inner.sort();
-    match inner.is_empty() {
-        true => Ok(()),
-        false => Err(TargetError::AboveDataDirectory { path: path.to_owned(), inner }),
+    if inner.is_empty() {
+        return Ok(());
     }
+    Err(TargetError::AboveDataDirectory { path: path.to_owned(), inner })
 }
 
 fn has_member_files(member: &Path) -> bool {
@@ -304,7 +307,8 @@ fn expect_no_ekd(data_dir: &Path, wait: Option<Duration>) -> Result<(), TargetEr
         let error = crate::base::disk::Error::Io { file: path.clone(), source };
         TargetError::Restore(error.into())
     };
-    let (file, start) = (File::open(&path).map_err(failed)?, Instant::now());
+    let file = File::open(&path).map_err(failed)?;
+    let start = Instant::now();
     // Asking for the holder takes no lock, so it cannot disturb a server that starts.
     let holder = || fcntl_getlk(&file, &FlockType::ReadLock.into());
     while holder().map_err(|errno| failed(errno.into()))?.is_some() {

@@ -32,23 +32,28 @@ impl Assembly {
         compacted: i64,
         scratch: &Path,
     ) -> Result<Self, Error> {
-        let (journal, findings) = (replay.journal, &replay.findings);
+        let journal = replay.journal;
+        let findings = &replay.findings;
         let rows = &journal.sources.table.rows;
         let statuses = rows.iter().enumerate().map(|(number, row)| {
             let is_kept = row.main <= replay.now.low && !findings.overruled.contains(&number);
             let is_superseded =
                 journal.coverage.superseded_by(row) <= compacted && row.main <= compacted;
-            is_kept.then(|| if is_superseded { Status::Superseded } else { status(replay, number) })
+            if !is_kept {
+                return None;
+            }
+            Some(if is_superseded { Status::Superseded } else { status(replay, number) })
         });
         let mut plan = Plan { replay, compacted, statuses: statuses.collect(), inexact_through: 0 };
         let writes = plan.select_writes(verdicts);
         verdicts.iter().for_each(|verdict| plan.enforce(verdict));
 
-        let (mut spill, mut cache, mut added) =
-            (Spill::new(scratch)?, ValueCache::default(), Vec::new());
+        let mut spill = Spill::new(scratch)?;
+        let mut cache = ValueCache::default();
+        let mut added = Vec::new();
         for (write, free_sub) in writes.into_iter().rev().zip(FIRST_FREE_SUB..) {
-            let (key, main) =
-                (journal.keys.name(write.key), replay.revision_of(write).min(replay.revision()));
+            let key = journal.keys.name(write.key);
+            let main = replay.revision_of(write).min(replay.revision());
             let value = write.record.map(|record| replay.value(&record, &mut cache)).transpose()?;
             let mut kv = KeyValue { key, ..KeyValue::default() };
             if let Some((record, value)) = write.record.zip(value.as_deref()) {
@@ -183,7 +188,8 @@ impl<'r> Plan<'r> {
 
     /// Makes the last stored row of a key agree with its verdict.
     fn enforce(&mut self, verdict: &Verdict) {
-        let (replay, state) = (self.replay, verdict.state);
+        let replay = self.replay;
+        let state = verdict.state;
         let last = match (state.origin, verdict.key) {
             (Origin::Row(row), _) => Some(row),
             (_, key) => key.and_then(|key| replay.last_row(key, replay.now.low)),

@@ -54,6 +54,6 @@ pub(super) fn lost_keys(
     }
     // Stale pages look readable, so a result of 0 is no evidence that the revisions held no keys.
     let estimate = total.round() as u64;
-    (estimate > 0 || unverified.is_empty() && report.missing_revisions.is_empty())
+    (estimate > 0 || (unverified.is_empty() && report.missing_revisions.is_empty()))
         .then_some(estimate)
 }

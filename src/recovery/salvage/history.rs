@@ -44,19 +44,22 @@ pub(super) fn settle(
     let mut scan = ZeroScan::new();
     for (number, next) in links.next.into_iter().enumerate() {
         let row = table.rows[number];
-        if next != NEVER && table.rows[next as usize].main <= compacted
-            || row.status == Status::Superseded
-            || row.tombstone && row.main < compacted
-        {
+        let is_replaced = next != NEVER && table.rows[next as usize].main <= compacted;
+        let is_old_tombstone = row.tombstone && row.main < compacted;
+        if is_replaced || is_old_tombstone || row.status == Status::Superseded {
             continue;
         }
         table.rows[kept] = row;
         kept += 1;
         report.rows.add(row.source, row.status == Status::Confirmed);
         let is_current = next == NEVER && !row.tombstone && row.length > 0;
-        report.keys += u64::from(is_current);
+        if is_current {
+            report.keys += 1;
+        }
         table.read(&row, |kv| {
-            leases.extend((is_current && kv.lease != 0).then_some(kv.lease));
+            if is_current && kv.lease != 0 {
+                leases.insert(kv.lease);
+            }
             let zeros = match row.zeros(&kv) {
                 zeros if zeros.is_suspect() && row.status == Status::Confirmed => Zeros::Harmless,
                 zeros => zeros,

@@ -37,7 +37,8 @@ impl Claim {
 
 /// Withdraws each unproven put that the input's lost pages are unlikely to have held.
 pub(super) fn drop_implausible(replay: &Replay<'_>, verdicts: &mut [Verdict]) -> Result<(), Error> {
-    let (sources, buckets) = (replay.journal.sources, replay.buckets());
+    let sources = replay.journal.sources;
+    let buckets = replay.buckets();
     let last_row = sources.table.rows.iter().rfind(|row| row.file == INPUT);
     let last_revision = last_row.map_or(0, |row| row.main);
     let mut claims = BTreeMap::<usize, Claim>::new();
@@ -47,10 +48,12 @@ pub(super) fn drop_implausible(replay: &Replay<'_>, verdicts: &mut [Verdict]) ->
         if revisions.high > last_revision {
             continue;
         }
-        let (mut lease, mut length) = (0, 0);
+        let mut lease = 0;
+        let mut length = 0;
         if let Origin::Row(row) = verdict.state.origin {
             let row = &sources.table.rows[row];
-            (lease, length) = (sources.table.read(row, |kv| kv.lease)?, row.length);
+            lease = sources.table.read(row, |kv| kv.lease)?;
+            length = row.length;
         }
         // The end of a lease deletes its keys.
         let has_expired =

@@ -13,7 +13,8 @@ use crate::recovery::{Depth, Error, Input, assess};
 /// Reports where the sources contradict each other, and which revisions none of them proves.
 pub(super) fn of_timeline(timeline: &Timeline<'_>, report: &mut SalvageReport) {
     let replay = &timeline.replay;
-    let (sources, findings) = (replay.journal.sources, &replay.findings);
+    let sources = replay.journal.sources;
+    let findings = &replay.findings;
     for tree in timeline.misplaced_trees.iter().map(|tree| &sources.trees[*tree]) {
         // The root of an old commit can name pages that were reused since.
         let is_reused = replay.checksummed && !tree.is_intact;
@@ -26,7 +27,7 @@ pub(super) fn of_timeline(timeline: &Timeline<'_>, report: &mut SalvageReport) {
             tree.revision.low,
             tree.index.unwrap_or(0)
         );
-        if is_reused || is_old_base && timeline.disputed_entries.is_none() {
+        if is_reused || (is_old_base && timeline.disputed_entries.is_none()) {
             report.notes.push(text)
         } else {
             report.add_problem(Weight::Conflict, text)
@@ -136,7 +137,8 @@ pub(super) fn of_bases(sources: &Sources<'_>, wanted: Option<i64>, report: &mut 
             None => (weight, format!("{name} {text} may be from another history{usage}")),
         };
         let is_taken = |row: &Row| Some(row.file) == base.file && row.status != Status::Confirmed;
-        let is_unused = base.file.is_none() || is_whole && !sources.table.rows.iter().any(is_taken);
+        let is_unused =
+            base.file.is_none() || (is_whole && !sources.table.rows.iter().any(is_taken));
         if is_unused && !is_newer {
             report.notes.push(text);
             continue;
@@ -158,8 +160,10 @@ fn describe_needed_base(sources: &Sources<'_>) -> Option<String> {
         let (index, revision) =
             trees.filter_map(|tree| Some((tree.index?, tree.revision.low))).max()?;
         let base = base.path().display();
-        (index + 1 < start)
-            .then(|| format!("{base} ends at entry {index} (revision {revision}), and "))
+        if index + 1 >= start {
+            return None;
+        }
+        Some(format!("{base} ends at entry {index} (revision {revision}), and "))
     });
     let ends: String = ends.collect();
     let kind = if ends.is_empty() { "a backup" } else { "a newer backup" };
@@ -175,16 +179,20 @@ pub(super) fn of_unconfirmed(
     report: &mut SalvageReport,
 ) -> Result<(), Error> {
     if sources.damaged || report.corrected_keys.count > 0 {
-        let cause = match sources.damaged {
-            true if sources.table.files[0].is_empty() => "the database is missing",
-            true => "the database is damaged",
-            false => "the sources disagree",
+        let cause = if !sources.damaged {
+            "the sources disagree"
+        } else if sources.table.files[0].is_empty() {
+            "the database is missing"
+        } else {
+            "the database is damaged"
         };
         let mut text = format!("{cause}, and no checksum covers all of the result");
         // If only the end of the WAL is in doubt, an older backup cannot help.
         report.needs_base = !sources.logs.starts_empty()
             && !sources.trees.iter().any(|tree| tree.checksummed && sources.logs.continues(tree));
-        if let Some(advice) = describe_needed_base(sources).filter(|_| report.needs_base) {
+        if report.needs_base
+            && let Some(advice) = describe_needed_base(sources)
+        {
             text = format!("{text}; {advice} (--base)");
         }
         report.add_problem(Weight::Unconfirmed, text);

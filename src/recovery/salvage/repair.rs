@@ -119,7 +119,8 @@ pub(super) fn repair_auth(
         };
         let lost: Vec<_> = user.roles.extract_if(.., |role| !exists(role)).collect();
         if !lost.is_empty() {
-            let (name, lost) = (user.name.escape_ascii(), lost.join(", "));
+            let name = user.name.escape_ascii();
+            let lost = lost.join(", ");
             report.add_problem(
                 Weight::Metadata,
                 format!("user {name} lost roles that no longer exist: {lost}"),

@@ -165,7 +165,9 @@ pub(crate) struct RowCounts {
 impl RowCounts {
     pub(super) fn add(&mut self, source: Source, confirmed: bool) {
         self.total += 1;
-        self.confirmed_by_wal += u64::from(confirmed);
+        if confirmed {
+            self.confirmed_by_wal += 1;
+        }
         *match source {
             Source::Tree => &mut self.tree,
             Source::OlderTree => &mut self.older_tree,
@@ -230,7 +232,9 @@ impl KeyList {
             return;
         }
         self.count += 1;
-        self.probably_deleted += u64::from(is_probably_deleted);
+        if is_probably_deleted {
+            self.probably_deleted += 1;
+        }
         if self.keys.len() < MAX_LISTED_KEYS {
             self.keys.push(ListedKey { key: key.to_vec(), revision, is_probably_deleted });
         }

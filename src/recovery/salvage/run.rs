@@ -85,7 +85,7 @@ pub(in crate::recovery) fn salvage_with(
     let attempt = |distrust, accept: Accept<'_>| {
         Sources::open(input, &options.bases, distrust, options.to_revision, |sources| {
             let mut report = salvage_sources(input, sources, out, options, accept, &edit)?;
-            if let Some(report) = report.as_mut().filter(|_| is_running) {
+            if is_running && let Some(report) = &mut report {
                 report.mark_running(options.to_revision);
             }
             Ok(report)
@@ -175,7 +175,8 @@ fn salvage_sources(
         _ => return Ok(None),
     }
     report.lacks_rows = sources.omits_database || timeline.finds_lost_rows();
-    let (mut buckets, checksummed) = (timeline.replay.buckets(), timeline.replay.checksummed);
+    let mut buckets = timeline.replay.buckets();
+    let checksummed = timeline.replay.checksummed;
     let assembly = recover(timeline, options, scratch, &mut report)?;
     drop(journal);
     let inexact_through = assembly.inexact_through;
@@ -365,9 +366,9 @@ fn missing_revisions(replay: &Replay<'_>, compacted: i64) -> Vec<Revisions> {
     let after_last = Span::at_least(rows.last().map_or(1, |row| row.main).max(compacted) + 1);
     let unlogged = union(replay.proven_unlogged_revisions());
     // A gap starts just after a row, whose revision need not have had more rows.
-    let lacking = gaps(rows, compacted).into_iter().map(|gap| Span {
-        low: (gap.start.main + i64::from(gap.start.sub > 0)).min(gap.end.main),
-        ..Span::overlapping(&gap)
+    let lacking = gaps(rows, compacted).into_iter().map(|gap| {
+        let first = if gap.start.sub > 0 { gap.start.main + 1 } else { gap.start.main };
+        Span { low: first.min(gap.end.main), ..Span::overlapping(&gap) }
     });
     let missing = lacking.chain([after_last]).flat_map(|span| span.parts_of(&unlogged));
     missing.map(|span| Revisions { from: span.low, to: Some(span.high) }).collect()

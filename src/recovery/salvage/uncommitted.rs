@@ -41,8 +41,9 @@ pub(super) fn list(sources: &Sources<'_>) -> Result<UncommittedWrites, Error> {
         let mut add = |operation, key: &[u8], end: &[u8], lease: Option<i64>| {
             list.count += 1;
             if list.writes.len() < MAX_LISTED_KEYS {
-                let (key, range_end, lease) =
-                    (key.into(), end.into(), lease.map(|id| format!("{id:x}")));
+                let key = key.into();
+                let range_end = end.into();
+                let lease = lease.map(|id| format!("{id:x}"));
                 list.writes.push(UncommittedWrite { index, operation, key, range_end, lease });
             }
         };

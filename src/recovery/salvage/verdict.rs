@@ -24,7 +24,8 @@ pub(super) struct Verdict {
 
 /// Returns a verdict for each key of the journal, in order, and then those for other keys.
 pub(super) fn decide(replay: &Replay<'_>) -> Result<Vec<Verdict>, Error> {
-    let (sources, keys) = (replay.journal.sources, &replay.journal.keys);
+    let sources = replay.journal.sources;
+    let keys = &replay.journal.keys;
     let mut verdicts: Vec<_> = keys
         .all()
         .map(|key| Verdict { key: Some(key), state: replay.state(key), is_implausible: false })
@@ -59,7 +60,8 @@ pub(super) fn name_keys(
     report: &mut SalvageReport,
 ) -> Result<(), Error> {
     let replay = &timeline.replay;
-    let (sources, keys) = (replay.journal.sources, &replay.journal.keys);
+    let sources = replay.journal.sources;
+    let keys = &replay.journal.keys;
     let table = &sources.table;
     let newest = sources.newest_tree().map_or(0, |number| 1 << number);
     // Only a revision without a row can hide the deletion of a key. Those are the gaps, and all
@@ -151,8 +153,10 @@ pub(super) fn count_unproven(
     let mut left_out = HashSet::new();
     for Verdict { key, state, .. } in verdicts {
         match (key, state.origin) {
-            (Some(key), _) if is_unproven(*state) => {
-                count += u64::from(!report.uncertain_keys.contains(keys.name(*key)));
+            (Some(key), _)
+                if is_unproven(*state) && !report.uncertain_keys.contains(keys.name(*key)) =>
+            {
+                count += 1;
             }
             (None, Origin::Row(row)) if !state.exists => drop(left_out.insert(row)),
             _ => {}
@@ -160,9 +164,12 @@ pub(super) fn count_unproven(
     }
     for number in replay.journal.unlogged_puts(replay.now.low)? {
         let row = &table.rows[number];
-        if row.length > 0 && !left_out.contains(&number) && is_unproven(replay.state_of_row(number))
+        if row.length > 0
+            && !left_out.contains(&number)
+            && is_unproven(replay.state_of_row(number))
+            && !table.read(row, |kv| report.uncertain_keys.contains(kv.key))?
         {
-            count += u64::from(!table.read(row, |kv| report.uncertain_keys.contains(kv.key))?);
+            count += 1;
         }
     }
     Ok(count)
@@ -170,7 +177,8 @@ pub(super) fn count_unproven(
 
 /// Names the keys of the rows on which two sources disagree.
 fn name_differing_rows(replay: &Replay<'_>, report: &mut SalvageReport) -> Result<(), Error> {
-    let (sources, findings) = (replay.journal.sources, &replay.findings);
+    let sources = replay.journal.sources;
+    let findings = &replay.findings;
     let table = &sources.table;
     for write in findings.omitted.iter().map(|write| &replay.writes[*write]) {
         report.corrected_keys.add(replay.journal.keys.name(write.key), replay.revision_of(write));
@@ -210,12 +218,17 @@ fn name_differing_rows(replay: &Replay<'_>, report: &mut SalvageReport) -> Resul
 /// An orphaned leaf is either a child of a lost branch or a free page. The WAL shows the deletions
 /// from a free page only if that page is younger than the WAL.
 fn free_pages_are_recent(replay: &Replay<'_>) -> Result<bool, Error> {
-    let (sources, keys) = (replay.journal.sources, &replay.journal.keys);
+    let sources = replay.journal.sources;
+    let keys = &replay.journal.keys;
     let start = replay.unlogged_revisions().map(|span| span.high).max().unwrap_or(UNBOUNDED);
     let mut older = HashSet::new();
     for row in sources.free_rows.iter().filter(|row| row.main <= start) {
         // The WAL does not name the keys that a lease took with it.
-        sources.table.read(row, |kv| older.extend((kv.lease == 0).then(|| kv.key.to_vec())))?;
+        sources.table.read(row, |kv| {
+            if kv.lease == 0 {
+                older.insert(kv.key.to_vec());
+            }
+        })?;
     }
     // A free row that is newer than the start of the WAL was freed after that start too.
     let newer = sources.free_rows.iter().filter(|row| row.main > start).count();

@@ -75,7 +75,7 @@ impl Loss {
             Cause::Structure(_) | Cause::Undecodable(_) | Cause::MissingBucket(_) => {
                 LossKind::Unreadable
             }
-            _ if concerns_wal(cause) => LossKind::Wal,
+            other if concerns_wal(other) => LossKind::Wal,
             _ => LossKind::Database,
         };
         Self { kind, text: locate(finding) }
@@ -93,7 +93,10 @@ pub(crate) struct Refusal {
 impl Refusal {
     pub(super) fn new(path: &Path, mut losses: Vec<Loss>) -> Option<Self> {
         losses.sort_by_key(|loss| loss.kind);
-        (!losses.is_empty()).then(|| Self { path: path.to_owned(), losses })
+        if losses.is_empty() {
+            return None;
+        }
+        Some(Self { path: path.to_owned(), losses })
     }
 
     pub(super) fn without_database(path: &Path, file: &Path) -> Self {
@@ -114,9 +117,10 @@ impl Refusal {
 impl fmt::Display for Refusal {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let path = self.path.display();
-        match self.is_damage() {
-            true => write!(f, "{path} is damaged, so keys could be wrong or missing")?,
-            false => write!(f, "{path} cannot be read completely, so keys could be missing")?,
+        if self.is_damage() {
+            write!(f, "{path} is damaged, so keys could be wrong or missing")?;
+        } else {
+            write!(f, "{path} cannot be read completely, so keys could be missing")?;
         }
         for loss in self.losses.iter().take(MAX_LISTED) {
             write!(f, "\n{}", loss.text)?;
@@ -177,8 +181,8 @@ fn needs_comparison(found: &Examination, usage: Usage) -> bool {
     let (Some(database), Some(log)) = (&found.report.database, &found.report.log) else {
         return false;
     };
-    let is_settled = found.report.findings.iter().any(|finding| match &finding.cause {
-        _ if finding.severity != Severity::Damaged => false,
+    let mut damage = found.report.findings.iter().filter(|it| it.severity == Severity::Damaged);
+    let is_settled = damage.any(|finding| match &finding.cause {
         // The WAL can show that a client wrote the zeros.
         Cause::ZeroedValue(_) => false,
         // A broken or foreign WAL proves nothing about the rows.
@@ -302,7 +306,10 @@ fn warnings(mut findings: Vec<&Finding>, usage: Usage) -> Vec<String> {
 
 fn describe_rest(total: usize) -> Option<String> {
     let rest = total.saturating_sub(MAX_LISTED) as u64;
-    (rest > 0).then(|| format!("`ekutl verify` lists {}", count(rest, "more finding")))
+    if rest == 0 {
+        return None;
+    }
+    Some(format!("`ekutl verify` lists {}", count(rest, "more finding")))
 }
 
 /// Describes a finding without its severity.

@@ -50,11 +50,10 @@ pub(crate) struct Checks<'a> {
 
 impl Checks<'_> {
     pub(crate) fn new(usage: Usage) -> Self {
-        let (accept, requires_hash) = (Accept::Nothing, false);
         Self {
             usage,
-            accept,
-            requires_hash,
+            accept: Accept::Nothing,
+            requires_hash: false,
             replay: None,
             include_uncommitted: None,
             omitted: None,
@@ -62,8 +61,10 @@ impl Checks<'_> {
     }
 
     fn accepts(&self, loss: &Loss) -> bool {
+        if self.requires_hash && loss.kind == LossKind::WrongHash {
+            return false;
+        }
         match self.accept {
-            _ if self.requires_hash && loss.kind == LossKind::WrongHash => false,
             Accept::Nothing => false,
             Accept::WrongHash => loss.kind == LossKind::WrongHash,
             Accept::Everything => true,
@@ -208,7 +209,7 @@ impl Source {
             expect_no_range_delete(&self.path, &replayed, end)?;
         }
         self.includes_uncommitted = has_uncommitted(&replayed);
-        let end = describe_end(&replayed).filter(|_| !self.is_running());
+        let end = if self.is_running() { None } else { describe_end(&replayed) };
         for warning in std::mem::take(&mut replayed.warnings).into_iter().chain(end) {
             self.warnings.push(format!("{}: {warning}", self.path.display()));
         }
@@ -331,9 +332,11 @@ fn lock(
     checks: Checks<'_>,
 ) -> Result<Option<Lockable>, SourceError> {
     let handle = disk::open_read_only(file).map_err(OpenError::from)?;
-    let is_locked = match opening.timeout.filter(|_| !checks.is_rescue()) {
-        Some(timeout) => handle.lock_shared_within(file, timeout).map(|()| true),
-        None => handle.try_lock_shared(file),
+    let is_locked = match opening.timeout {
+        Some(timeout) if !checks.is_rescue() => {
+            handle.lock_shared_within(file, timeout).map(|()| true)
+        }
+        _ => handle.try_lock_shared(file),
     };
     match is_locked {
         Ok(is_locked) if is_locked || checks.usage == Usage::Read => {

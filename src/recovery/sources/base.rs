@@ -121,7 +121,8 @@ impl<'i> Base<'i> {
         }
         self.logs = Logs::default();
         for tree in &mut self.trees {
-            (tree.index, tree.is_recorded) = (index, index.is_some());
+            tree.index = index;
+            tree.is_recorded = index.is_some();
             tree.revision = Span::one(tree.revision.low.min(revision));
             tree.lost = union(tree.lost.iter().copied().chain([Span::at_least(revision + 1)]));
         }
@@ -243,8 +244,11 @@ impl<'i> Sources<'i> {
     }
 
     fn add_base(&mut self, mut base: Base<'i>, position: Position) -> Result<(), Error> {
-        let (name, before) = (base.path.display(), self.last_index);
-        self.problems.extend(base.damaged.then(|| format!("the base {name} is damaged")));
+        let name = base.path.display();
+        let before = self.last_index;
+        if base.damaged {
+            self.problems.push(format!("the base {name} is damaged"));
+        }
         match position {
             Position::Stored => {}
             Position::Found(at) => {
@@ -280,11 +284,13 @@ impl<'i> Sources<'i> {
             self.notes
                 .push(format!("{name} was taken as newer, so its keys replace those of the input"));
         }
-        let (first, file) = (self.trees.len(), self.table.files.len() as u8);
+        let first = self.trees.len();
+        let file = self.table.files.len() as u8;
         self.trees.extend(base.trees.into_iter().map(|tree| Tree { file, ..tree }));
         for row in &mut base.table.rows {
-            (row.file, row.trees, row.source) =
-                (file, row.trees << first, row.source.max(Source::Base));
+            row.file = file;
+            row.trees <<= first;
+            row.source = row.source.max(Source::Base);
         }
         self.table.files.append(&mut base.table.files);
         let coverage = Coverage::new(&self.trees);
@@ -299,7 +305,8 @@ impl<'i> Sources<'i> {
 
     /// A continuous backup has the users and the alarms of its snapshot, not those of entry `index`.
     fn update_rules(&self, tree: &mut Tree, index: u64) -> Result<(), Error> {
-        let (stored, buckets) = (tree.index.unwrap_or(0), &mut tree.buckets);
+        let stored = tree.index.unwrap_or(0);
+        let buckets = &mut tree.buckets;
         let known = buckets.auth_revision();
         // An alarm would have rejected the put that placed the backup.
         buckets.get_mut(Bucket::Alarm).clear();

@@ -141,29 +141,33 @@ impl<'i> Sources<'i> {
                 has_keys |= request.put.is_some() || request.txn.is_some();
             })?;
             omits_database = has_keys;
-            problems.push(if has_keys {
-                (database, log) = (Database::lost(), Some(other));
-                format!(
+            if has_keys {
+                database = Database::lost();
+                log = Some(other);
+                problems.push(format!(
                     "{mismatch}, so only the WAL was used; to recover the database instead, \
                      salvage member/snap/db"
-                )
+                ));
             } else {
-                format!("{mismatch}, so only the database was used")
-            });
+                problems.push(format!("{mismatch}, so only the database was used"));
+            }
         }
         let Database { rows, trees, buckets, losses, free_rows, spanned, is_current, damaged } =
             database;
         let index = trees.iter().filter_map(|tree| tree.index).max();
+        let end_problem = if is_current {
+            None
+        } else {
+            let text = "the last commit of the database cannot be identified, so the last writes \
+                        may be missing";
+            Some(text.to_owned())
+        };
         let mut sources = Self {
             table: Table { rows, files: vec![image], spill: None },
             trees,
             buckets: buckets.clone(),
             last_index: index.unwrap_or(0),
-            end_problem: (!is_current).then(|| {
-                "the last commit of the database cannot be identified, so the last writes may be \
-                 missing"
-                    .to_owned()
-            }),
+            end_problem,
             is_open_ended: !is_current,
             damaged,
             losses,
@@ -175,7 +179,8 @@ impl<'i> Sources<'i> {
             ..Self::default()
         };
         if let Some(log) = log {
-            if let voters @ 2.. = log.voters(&buckets).len() {
+            let voters = log.voters(&buckets).len();
+            if voters > 1 {
                 sources.notes.push(format!(
                     "this member is one of {voters} voters; another one may have newer data"
                 ));
@@ -185,8 +190,9 @@ impl<'i> Sources<'i> {
             }
             sources.end_problem = log.end_problem(index, damaged);
             sources.is_open_ended = sources.end_problem.is_some();
-            let writer = log.summary.metadata.filter(|_| sources.end_problem.is_none());
-            sources.whole_logs.extend(writer.map(|metadata| metadata.node_id));
+            if sources.end_problem.is_none() {
+                sources.whole_logs.extend(log.summary.metadata.map(|writer| writer.node_id));
+            }
             sources.add_log(log, &buckets);
         }
         Ok(sources)
@@ -268,7 +274,8 @@ fn member_ids(buckets: &Buckets) -> BTreeSet<u64> {
 }
 
 fn is_other_cluster(database: &Database, log: &Log) -> bool {
-    let (buckets, members) = (&database.buckets, member_ids(&database.buckets));
+    let buckets = &database.buckets;
+    let members = member_ids(&database.buckets);
     // etcd 3.4, which stores no term, keeps the old members after a restore.
     database.is_current
         && buckets.meta().term.is_some()

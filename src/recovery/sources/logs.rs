@@ -44,7 +44,8 @@ impl Logs {
         range: RangeInclusive<u64>,
     ) -> Result<Result<u64, u64>, Error> {
         let digest = |entry: &Entry<'_>| (entry.term, crc32c::crc32c(entry.data()));
-        let (mut own, mut result) = (HashMap::new(), Ok(0));
+        let mut own = HashMap::new();
+        let mut result = Ok(0);
         self.each_entry(range.clone(), |entry| {
             own.insert(entry.index, digest(entry));
             Ok(())
@@ -80,7 +81,8 @@ impl Logs {
 
     /// Returns false if the entry at the index of a tree has another term than the tree.
     pub(super) fn has_term_of(&self, tree: &Tree) -> Result<bool, Error> {
-        let (index, mut agrees) = (tree.index.unwrap_or(0), true);
+        let index = tree.index.unwrap_or(0);
+        let mut agrees = true;
         self.each_entry(index..=index, |entry| {
             agrees = tree.index_may_lag() || tree.buckets.meta().term == Some(entry.term);
             Ok(())

@@ -28,8 +28,10 @@ impl Members {
     /// Lists the members of both sides, if each side has some and they share no ID.
     pub(super) fn contrast(&self, input: &Self) -> Option<String> {
         let is_disjoint = self.0.keys().all(|id| !input.0.contains_key(id));
-        (is_disjoint && !self.0.is_empty() && !input.0.is_empty())
-            .then(|| format!("the base has {}, and the input has {}", self.list(), input.list()))
+        if !is_disjoint || self.0.is_empty() || input.0.is_empty() {
+            return None;
+        }
+        Some(format!("the base has {}, and the input has {}", self.list(), input.list()))
     }
 
     fn list(&self) -> String {

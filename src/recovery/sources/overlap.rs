@@ -13,7 +13,9 @@ pub(super) fn merge(
     mut rows: Vec<Row>,
     base: u32,
 ) -> Result<Vec<(Row, Row)>, Error> {
-    let (mut conflicts, mut next, mut added) = (Vec::new(), 0, 0);
+    let mut conflicts = Vec::new();
+    let mut next = 0;
+    let mut added = 0;
     for number in 0..rows.len() {
         let new = rows[number];
         next += table.rows[next..].iter().take_while(|old| old.revision() < new.revision()).count();
@@ -30,7 +32,9 @@ pub(super) fn merge(
         let differs = table.bytes(&old)? != table.bytes(&new)?;
         let prefers_new = if differs { rank(&new)? > rank(&old)? } else { !old.is_evidence() };
         let (kept, dropped) = if prefers_new { (new, old) } else { (old, new) };
-        conflicts.extend(differs.then_some((kept, dropped)));
+        if differs {
+            conflicts.push((kept, dropped));
+        }
         table.rows[next] = Row { trees: old.trees | new.trees, ..kept };
     }
     rows.truncate(added);

@@ -86,7 +86,11 @@ fn fit_each_other(input: &Sources, base: &Base, puts: &[Match]) -> bool {
         return false;
     }
     // The index of a rebuilt base is only a lower bound, so it does not mark the end.
-    let end = (!base.is_rebuilt).then(|| Match { index: base.index(), revision: base.revision() });
+    let end = if base.is_rebuilt {
+        None
+    } else {
+        Some(Match { index: base.index(), revision: base.revision() })
+    };
     end.iter().chain(puts).is_sorted_by(|newer, older| newer.can_follow(older))
 }
 
@@ -204,7 +208,8 @@ impl Search<'_> {
 
     /// Returns whether a row of the base matches an entry after its index.
     fn has_write_after_index(&self) -> Result<bool, Error> {
-        let (index, highest) = (self.base.index(), self.base.highest_index());
+        let index = self.base.index();
+        let highest = self.base.highest_index();
         let shares_later_put = self.writes.shared(index + 1..=highest).next().is_some();
         Ok(shares_later_put || self.wrote_last_row(index, highest)?)
     }

@@ -139,10 +139,14 @@ fn has_other_auth(
     writes: &Writes,
     trace: Option<Trace>,
 ) -> Result<bool, Error> {
-    let Some(trace) = trace.filter(|_| base.buckets.auth_enabled()) else { return Ok(false) };
+    let Some(trace) = trace else { return Ok(false) };
+    if !base.buckets.auth_enabled() {
+        return Ok(false);
+    }
     // The auth data of etcd 3.4 can be ahead of its index, until the next write.
     let Some(end) = writes.next_after(base.index().max(trace.last.index)) else { return Ok(false) };
-    let (known, mut is_logged) = (base.buckets.auth_revision(), false);
+    let known = base.buckets.auth_revision();
+    let mut is_logged = false;
     input.logs.each_request(trace.put.index..=end, |_, request| {
         is_logged |= AuthChange::is_in(request)
             || request.header.as_ref().is_some_and(|it| it.auth_revision >= known);
@@ -168,7 +172,10 @@ fn continues(
     if has_rows && logged.filter(is_last).or(stored).is_some_and(|it| it.revision <= through) {
         return Ok(true);
     }
-    let Some(last) = stored.filter(|_| !base.logs.all.is_empty()) else { return Ok(false) };
+    if base.logs.all.is_empty() {
+        return Ok(false);
+    }
+    let Some(last) = stored else { return Ok(false) };
     let writes = Writes::read(&input.table, &base.table, &base.logs)?;
     let Some(put) = writes.shared(0..=last.index).next() else { return Ok(false) };
     let end = writes.follow(put, last.index)?;
@@ -182,12 +189,15 @@ fn compare_rows(
     writes: &Writes,
     mut proven: i64,
 ) -> Result<(i64, Option<i64>), Error> {
-    let (mut first, mut diverges) = (None, false);
+    let mut first = None;
+    let mut diverges = false;
     for (number, row) in base.rows.iter().enumerate().skip(base.count_through(proven)) {
         let Some(copy) = row.copy_in(&input.rows) else { continue };
         if input.bytes(copy)? == base.bytes(row)? {
-            if first.is_none() && row.main == proven + 1 || writes.is_unrepeated[number] {
-                (proven, first, diverges) = (row.main, None, false);
+            if (first.is_none() && row.main == proven + 1) || writes.is_unrepeated[number] {
+                proven = row.main;
+                first = None;
+                diverges = false;
             }
         } else if row.is_evidence()
             && copy.is_evidence()
@@ -196,8 +206,9 @@ fn compare_rows(
         {
             // One row of the same length may just have overwritten bytes.
             diverges |= first.is_some() || copy.length != row.length;
-            (proven, first) = (proven.min(row.main - 1), first.or(Some(row.main)));
+            proven = proven.min(row.main - 1);
+            first = first.or(Some(row.main));
         }
     }
-    Ok((proven, first.filter(|_| diverges)))
+    Ok((proven, if diverges { first } else { None }))
 }

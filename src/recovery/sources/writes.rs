@@ -82,7 +82,8 @@ impl<'a> Writes<'a> {
         }
         stored.sort_unstable_by_key(|it| it.0);
         logged.sort_unstable();
-        let (mut is_unrepeated, mut shared) = (vec![false; digests.len()], Vec::new());
+        let mut is_unrepeated = vec![false; digests.len()];
+        let mut shared = Vec::new();
         let mut requests = logged.chunk_by(|a, b| a.0 == b.0).peekable();
         for same in stored.chunk_by(|a, b| a.0 == b.0) {
             let [(digest, number)] = *same else { continue };
@@ -124,11 +125,14 @@ impl<'a> Writes<'a> {
     /// Returns the entry before the first request that the rows lack, or else [`AFTER_WAL`].
     pub(super) fn latest_end(&self, tree: &Tree) -> Result<u64, Error> {
         let (row, shared) = self.shared.last().map_or((0, 0), |it| (it.0 + 1, it.1));
-        let (after, end) = (shared.max(tree.index.unwrap_or(0)), tree.revision.low);
-        let (mut rows, has_history) = (self.digests[row..].iter(), tree.compacted < end);
+        let after = shared.max(tree.index.unwrap_or(0));
+        let end = tree.revision.low;
+        let mut rows = self.digests[row..].iter();
+        let has_history = tree.compacted < end;
         // Without a history, a put from after the WAL can have replaced any other.
         let may_be_replaced = !has_history && self.is_unrepeated[row..].contains(&true);
-        let (stored, mut latest) = (rows.clone().collect::<HashSet<_>>(), AFTER_WAL);
+        let stored = rows.clone().collect::<HashSet<_>>();
+        let mut latest = AFTER_WAL;
         let tombstones = self.table.rows[row..].iter().filter(|row| row.tombstone);
         let deleted = tombstones.map(|row| self.table.read(row, |kv| kv.key.to_vec()));
         let deleted = deleted.collect::<Result<BTreeSet<_>, _>>()?;
@@ -161,12 +165,17 @@ impl<'a> Writes<'a> {
     /// Returns whether most requests that name a revision name a later one than `tree` allows at
     /// their entry. A few can come from clients that remember an abandoned history.
     pub(super) fn names_later_revisions(&self, tree: &Tree) -> Result<bool, Error> {
-        let (mut named, mut later) = (0, 0);
+        let mut named = 0_u64;
+        let mut later = 0_u64;
         self.logs.each_request(0..=u64::MAX, |index, request| {
             let added = index.saturating_sub(tree.index.unwrap_or(0));
             let highest = tree.revision.high.saturating_add_unsigned(added);
-            named += u64::from(is_after(request, 0));
-            later += u64::from(is_after(request, highest));
+            if is_after(request, 0) {
+                named += 1;
+            }
+            if is_after(request, highest) {
+                later += 1;
+            }
             Ok(())
         })?;
         Ok(later > named / 2)
@@ -200,7 +209,8 @@ impl<'a> Writes<'a> {
     /// Matches each revision after `at` to the next entry that can have written it, up to entry
     /// `last`. Returns the last match.
     pub(super) fn follow(&self, mut at: Match, last: u64) -> Result<Match, Error> {
-        let (table, first) = (self.table, at.index + 1);
+        let table = self.table;
+        let first = at.index + 1;
         if table.rows_of(at.revision + 1).is_empty() {
             return Ok(at);
         }
@@ -211,7 +221,7 @@ impl<'a> Writes<'a> {
                 matches = matches && table.is_written_by(row, request)?;
             }
             // Only the previous row of a key shows which revocation deletes it.
-            if let Some(revoke) = request.lease_revoke.filter(|_| matches) {
+            if matches && let Some(revoke) = request.lease_revoke {
                 let key = self.digests[rows.start][0];
                 let previous = self.digests[..rows.start].iter().rposition(|it| it[0] == key);
                 let previous = &table.rows[previous.unwrap_or(rows.start)];

@@ -50,7 +50,8 @@ impl<'m> Case<'m> {
         let commit = model.commits.iter().nth_back(random.usize(..4)).unwrap();
         let mut ends = [(); 3].map(|()| random.u64(2..=commit.index));
         ends.sort_unstable();
-        let (purged, skipped) = (random.u8(..4) > 0, random.u8(..3) == 0);
+        let purged = random.u8(..4) > 0;
+        let skipped = random.u8(..3) == 0;
         let is_logged = |index: &u64| {
             (!purged || *index > ends[0]) && (!skipped || *index <= ends[1] || *index > ends[2])
         };

@@ -151,7 +151,8 @@ fn wrong_keys(found: &Keys, truth: &Keys) -> BTreeSet<Bytes> {
 /// Checks the keys at the compacted revision, and every row after it.
 #[track_caller]
 fn assert_exact(model: &Model, result: &Salvaged, revision: i64) {
-    let (compacted, problems) = (result.report.compacted, &result.report.problems);
+    let compacted = result.report.compacted;
+    let problems = &result.report.problems;
     assert_eq!(wrong_keys(&result.keys, &model.keys_at(revision)), BTreeSet::new(), "{problems:?}");
     assert_eq!(result.report.revision, revision, "{problems:?}");
     let (old, new) =
@@ -266,9 +267,10 @@ fn another_source_never_replaces_a_current_row(case: &mut Case<'_>, random: &mut
     if random.bool() {
         case.lose_entries(random);
     }
-    let alone =
-        case.path(DB).exists().then(|| salvage_damaged(case, DB, &SalvageOptions::default()));
-    let Some(alone) = alone.flatten() else { return };
+    if !case.path(DB).exists() {
+        return;
+    }
+    let Some(alone) = salvage_damaged(case, DB, &SalvageOptions::default()) else { return };
     let truth = case.model.keys_at(case.model.last().revision);
     for options in [SalvageOptions::default(), random_backup(case, random)] {
         let keys =
@@ -280,8 +282,9 @@ fn another_source_never_replaces_a_current_row(case: &mut Case<'_>, random: &mut
 }
 
 fn more_evidence_never_loses_a_write(case: &mut Case<'_>, random: &mut Rng) {
-    let (model, none, backup) =
-        (case.model, SalvageOptions::default(), random_backup(case, random));
+    let model = case.model;
+    let none = SalvageOptions::default();
+    let backup = random_backup(case, random);
     fs::remove_file(case.path(DB)).unwrap();
     let Some(alone) = salvage_damaged(case, "data", &none) else { return };
     let mut results = vec![(case.salvage("data", &backup).unwrap(), false)];
@@ -301,7 +304,7 @@ fn more_evidence_never_loses_a_write(case: &mut Case<'_>, random: &mut Rng) {
             let mut missing = result.report.missing_keys.keys.iter();
             let is_overruled = result.keys.get(&key).is_some_and(is_stored)
                 || missing.any(|listed| listed.key == key && listed.is_probably_deleted);
-            let is_exempt = *has_database && is_overruled || depends_on_other_writes(case, put);
+            let is_exempt = (*has_database && is_overruled) || depends_on_other_writes(case, put);
             assert!(is_exempt && result.names(&key), "{key:?} was right in the WAL alone");
         }
     }
@@ -312,7 +315,8 @@ fn depends_on_other_writes(case: &Case<'_>, put: &Event) -> bool {
     let key = &put.pair.key;
     case.logged.range(put.index..).any(|index| {
         let Some(request) = case.model.entry(*index).request() else { return false };
-        let (is_later, mut depends) = (*index > put.index, false);
+        let is_later = *index > put.index;
+        let mut depends = false;
         Op::of(&request).each_write(&mut |op| {
             depends |= match op {
                 Op::Put(it) => it.key == key && (is_later || it.ignore_value || it.ignore_lease),
@@ -321,12 +325,13 @@ fn depends_on_other_writes(case: &Case<'_>, put: &Event) -> bool {
                 _ => false,
             };
         });
-        depends || !is_later && request.txn.is_some()
+        depends || (!is_later && request.txn.is_some())
     })
 }
 
 fn disagreement_is_reported(case: &mut Case<'_>, random: &mut Rng) {
-    let (model, stored) = (case.model, case.model.keys_at(case.commit.revision));
+    let model = case.model;
+    let stored = case.model.keys_at(case.commit.revision);
     let Some(pair) = random.choice(stored.values()) else { return };
     let commit = model.commits.iter().find(|commit| case.reaches(commit.index)).unwrap();
     // If their only shared row differs, the backup could belong to another history.
@@ -423,10 +428,8 @@ fn wal_history_has_every_logged_put_and_proves_only_real_changes(case: &mut Case
         for key in
             events.iter().map(|event| &event.pair.key).collect::<BTreeSet<_>>().into_iter().take(12)
         {
-            let (real, changes) = (
-                events.iter().filter(|event| event.pair.key == key),
-                history.changes(&Selector::key(key)).unwrap(),
-            );
+            let real = events.iter().filter(|event| event.pair.key == key);
+            let changes = history.changes(&Selector::key(key)).unwrap();
             let pairs: Vec<_> =
                 changes.iter().map(|change| history.pair(change).unwrap()).collect();
             for (change, pair) in changes.iter().zip(&pairs).filter(|(change, _)| change.is_proven)
@@ -456,7 +459,8 @@ fn wal_history_has_every_logged_put_and_proves_only_real_changes(case: &mut Case
             let pair = history.pair(&deleted.last_value).unwrap();
             let mut real =
                 events.iter().rev().map(|event| &event.pair).filter(|real| real.key == pair.key);
-            let (delete, put) = (real.next().unwrap(), real.next().unwrap());
+            let delete = real.next().unwrap();
+            let put = real.next().unwrap();
             assert_eq!((delete.version, &put.value), (0, &pair.value));
             assert!(deleted.deleted_revision.is_none_or(|main| main == delete.mod_revision));
         }
@@ -491,12 +495,15 @@ fn every_logged_put_and_delete_is_a_listed_request(case: &mut Case<'_>, _: &mut 
         // A lease that a key got before the WAL began can end without a trace of that key.
         let mut has_unlogged_lease = BTreeSet::new();
         for event in events {
-            let (key, is_logged) = (&event.pair.key[..], case.logged.contains(&event.index));
+            let key = &event.pair.key[..];
+            let is_logged = case.logged.contains(&event.index);
             let may_be_hidden = event.pair.version == 0 && has_unlogged_lease.remove(key);
             if is_logged && !may_be_hidden {
                 assert!(listed.contains(&(key, event.index)), "{}: {:?}", event.index, event.pair);
             }
-            has_unlogged_lease.extend((!is_logged && event.pair.lease != 0).then_some(key));
+            if !is_logged && event.pair.lease != 0 {
+                has_unlogged_lease.insert(key);
+            }
         }
     };
     case.with_input("data", |input| with_wal_history(input, WalUse::Attribution, false, check))

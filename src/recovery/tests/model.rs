@@ -109,11 +109,9 @@ impl Model {
         let version = InternalRaftRequest { id: 1, cluster_version_set, ..Default::default() };
         let entries = vec![add.encode(Release::V3_7), version.encode_to_vec()];
         let mut model = Self { entries, events, commits: Vec::new(), is_restored: false };
-        let (mut workload, mut keys, last) = (
-            Workload::new(random.fork(), is_eventful),
-            model.keys_at(i64::MAX),
-            random.u64(60..400),
-        );
+        let mut workload = Workload::new(random.fork(), is_eventful);
+        let mut keys = model.keys_at(i64::MAX);
+        let last = random.u64(60..400);
         for index in 3..=last {
             let auth = store.auth().enabled().then(|| store.auth().revision());
             model

@@ -32,12 +32,15 @@ impl Workload {
     /// An eventful workload has auth and alarms more often, and also adds and deletes users.
     pub(super) fn new(mut random: Rng, is_eventful: bool) -> Self {
         let mut pick = |choices: [u32; 3]| choices[random.usize(..3)];
-        let (key_count, swaps, repeats) =
-            (pick([8, 40, 150]), pick([0, 50, 100]), pick([0, 30, 100]));
+        let key_count = pick([8, 40, 150]);
+        let swaps = pick([0, 50, 100]);
+        let repeats = pick([0, 30, 100]);
         let mut sometimes = |one_in: u8| random.u8(..if is_eventful { 2 } else { one_in }) == 0;
-        let (has_auth, has_alarms) = (sometimes(3), sometimes(5));
+        let has_auth = sometimes(3);
+        let has_alarms = sometimes(5);
         let options = Some(UserAddOptions { no_password: true });
-        let accounts = ["root", "app"].into_iter().filter(|_| has_auth).flat_map(|name| {
+        let names: &[&str] = if has_auth { &["root", "app"] } else { &[] };
+        let accounts = names.iter().flat_map(|&name| {
             [
                 request!(auth_user_grant_role: AuthUserGrantRoleRequest { user: name.into(), role: name.into() }),
                 request!(auth_role_add: AuthRoleAddRequest { name: name.into() }),
@@ -94,7 +97,8 @@ impl Workload {
     }
 
     fn user_change(&mut self) -> InternalRaftRequest {
-        let (name, options) = ("guest".to_owned(), Some(UserAddOptions { no_password: true }));
+        let name = "guest".to_owned();
+        let options = Some(UserAddOptions { no_password: true });
         if self.random.bool() {
             request!(auth_user_add: AuthUserAddRequest { name, options, ..Default::default() })
         } else {
@@ -132,8 +136,11 @@ impl Workload {
             let success = vec![RequestOp { request: Some(self.operation(key, false)) }];
             return request!(txn: TxnRequest { compare: vec![compare], success, failure: Vec::new() });
         }
-        match self.operation(key, true) {
-            _ if self.chance(25) => request!(txn: self.txn(keys, key, revision)),
+        let operation = self.operation(key, true);
+        if self.chance(25) {
+            return request!(txn: self.txn(keys, key, revision));
+        }
+        match operation {
             Request::RequestPut(put) => request!(put: put),
             Request::RequestDeleteRange(delete) => request!(delete_range: delete),
             _ => unreachable!("an operation is a put or a delete"),
@@ -193,7 +200,8 @@ impl Workload {
     fn compare(&mut self, keys: &Keys) -> Compare {
         let key = self.random.u32(..self.key_count);
         let pair = keys.get(&name(key)[..]).cloned().unwrap_or_default();
-        let (target, error) = (self.random.i32(0..5), self.random.i64(-2..=2) / 2);
+        let target = self.random.i32(0..5);
+        let error = self.random.i64(-2..=2) / 2;
         let operand = match target {
             0 => TargetUnion::Version(pair.version + error),
             1 => TargetUnion::CreateRevision(pair.create_revision + error),

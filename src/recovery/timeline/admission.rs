@@ -81,7 +81,8 @@ pub(super) fn belief_in(
 }
 
 pub(super) fn evaluate(journal: &Journal<'_>, scratch: &Path) -> Result<Admission, Error> {
-    let (sources, steps) = (journal.sources, &journal.steps);
+    let sources = journal.sources;
+    let steps = &journal.steps;
     let mut buckets = sources.buckets.clone();
     if sources.logs.starts_empty() {
         buckets = buckets.initial();
@@ -134,7 +135,8 @@ pub(super) fn evaluate(journal: &Journal<'_>, scratch: &Path) -> Result<Admissio
 
 /// Returns the steps that can change the alarms. A repetition of the previous request cannot.
 fn alarm_changes(steps: &[Step]) -> Vec<usize> {
-    let (mut changes, mut previous) = (Vec::new(), None);
+    let mut changes = Vec::new();
+    let mut previous = None;
     for (number, step) in steps.iter().enumerate() {
         match &step.action {
             Action::Gap(_) => previous = None,
@@ -208,7 +210,9 @@ impl Walker<'_, '_> {
         match (&self.journal.steps[self.position()].action, entry) {
             (Action::Gap(0), _) => {}
             (Action::Gap(_), _) | (_, None) => {
-                (self.auth.known, self.alarms.known, self.checksummed) = (false, false, false);
+                self.auth.known = false;
+                self.alarms.known = false;
+                self.checksummed = false;
                 self.doubtful_roles = None;
             }
             (Action::Version, Some(entry)) => {
@@ -253,9 +257,10 @@ impl Walker<'_, '_> {
     fn consult_trees(&mut self) -> Result<(), Error> {
         let position = self.position();
         for point in self.journal.checkpoints_ahead(position) {
-            let (stored, is_here) = (&point.tree.buckets, point.position == position);
+            let stored = &point.tree.buckets;
+            let is_here = point.position == position;
             let applies = |tracker: &Tracker| {
-                is_here || !tracker.known && !any_in(&tracker.changes, position..point.reach)
+                is_here || (!tracker.known && !any_in(&tracker.changes, position..point.reach))
             };
             if applies(&self.auth) && stored.are_intact(&AUTH) {
                 self.close_store()?;
@@ -263,7 +268,8 @@ impl Walker<'_, '_> {
             } else if is_here && !self.auth.known {
                 self.close_store()?;
                 self.result.buckets.copy_from(stored, &AUTH);
-                (self.doubtful_roles, self.checksummed) = (None, false);
+                self.doubtful_roles = None;
+                self.checksummed = false;
             }
             if applies(&self.alarms) && stored.are_intact(&ALARMS) {
                 self.close_store()?;
@@ -303,7 +309,8 @@ impl Walker<'_, '_> {
 
     fn take_auth(&mut self, point: &Checkpoint<'_>) {
         let is_comparable = self.settle_roles(&point.tree.buckets);
-        let (stored, replayed) = (&point.tree.buckets, &self.result.buckets);
+        let stored = &point.tree.buckets;
+        let replayed = &self.result.buckets;
         let mut differences = Vec::new();
         if is_comparable && !any_in(&self.auth.changes, point.position..point.reach) {
             // etcd 3.4 salts a password when it applies the entry, so hashes may differ.
@@ -343,14 +350,15 @@ impl Walker<'_, '_> {
     }
 
     fn gate(&mut self, entry: &Entry<'_>) -> Result<Belief, Error> {
-        let (position, is_known) = (self.position(), self.auth.known && self.alarms.known);
+        let position = self.position();
+        let is_known = self.auth.known && self.alarms.known;
         let replayer = &self.store()?.replayer;
         if is_known && !replayer.auth().enabled() && !replayer.has_alarms() {
             return Ok(Belief::TRUE);
         }
         let Some(request) = entry.request() else { return Ok(Belief::FALSE) };
-        let (allowed, has_alarms) =
-            (replayer.alarms_allow(Op::of(&request)), replayer.has_alarms());
+        let allowed = replayer.alarms_allow(Op::of(&request));
+        let has_alarms = replayer.has_alarms();
         let alarms = if self.alarms.known {
             Belief::proven(allowed)
         } else if has_alarms || self.gap_may_hide_alarm() {
@@ -374,7 +382,8 @@ impl Walker<'_, '_> {
     ///
     /// A cluster that has reached its quota once often reaches it again.
     fn gap_may_hide_alarm(&self) -> bool {
-        let (position, changes) = (self.position(), &self.alarms.changes);
+        let position = self.position();
+        let changes = &self.alarms.changes;
         any_in(changes, 0..self.journal.run_start(position))
             || any_in(changes, position..self.journal.run_end(position))
     }
@@ -385,14 +394,15 @@ impl Walker<'_, '_> {
         request: &InternalRaftRequest,
         verdict: &Verdict,
     ) -> Result<bool, Error> {
-        let (index, alarms) =
-            (self.journal.steps[self.position()].index, self.store()?.replayer.alarms().clone());
+        let index = self.journal.steps[self.position()].index;
+        let alarms = self.store()?.replayer.alarms().clone();
         Ok(self.alarm_doubts.observe(index, request, self.version.as_ref(), &alarms, verdict))
     }
 
     /// Returns whether a request was sent at an auth revision, with no gap or toggle between it and here.
     fn neighbor_has_revision(&mut self, revision: u64) -> Result<bool, Error> {
-        let (journal, position) = (self.journal, self.position());
+        let journal = self.journal;
+        let position = self.position();
         let (before, after) =
             self.toggles.split_at(self.toggles.partition_point(|it| *it < position));
         let start = journal.run_start(position).max(before.last().map_or(0, |it| it + 1));
@@ -411,8 +421,8 @@ impl Walker<'_, '_> {
     }
 
     fn permission(&mut self, request: &InternalRaftRequest) -> Result<Belief, Error> {
-        let (position, identity) =
-            (self.position(), Identity::from_header(request.header.as_ref()));
+        let position = self.position();
+        let identity = Identity::from_header(request.header.as_ref());
         let auth = match self.shared_auth.clone() {
             Some(auth) => auth,
             None => Arc::new(self.store()?.replayer.auth().clone()),
@@ -444,11 +454,15 @@ impl Walker<'_, '_> {
             Some(who) => auth.enabled() && who.revision == auth.revision(),
             None => !auth.enabled() || self.neighbor_has_revision(auth.revision())?,
         };
-        Ok(match identity {
-            _ if stays_disabled => Belief::TRUE,
-            _ if fits && !(is_restricted && uses_lease) => verdict.doubted(Doubt::Rules),
-            Some(who) if &*who.user == ROOT => Belief::guess(true, Doubt::Rules),
-            _ => Belief::guess(!fits || verdict.likely, Doubt::Unknown),
-        })
+        if stays_disabled {
+            return Ok(Belief::TRUE);
+        }
+        if fits && !(is_restricted && uses_lease) {
+            return Ok(verdict.doubted(Doubt::Rules));
+        }
+        if identity.is_some_and(|who| &*who.user == ROOT) {
+            return Ok(Belief::guess(true, Doubt::Rules));
+        }
+        Ok(Belief::guess(!fits || verdict.likely, Doubt::Unknown))
     }
 }

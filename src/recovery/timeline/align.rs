@@ -119,10 +119,12 @@ impl Journal<'_> {
         bounds: &mut Bounds,
         anchors: Anchors,
     ) -> Vec<(usize, i64)> {
-        let (mut starts, mut streak) = (Vec::<(usize, i64)>::new(), Vec::new());
+        let mut starts = Vec::<(usize, i64)>::new();
+        let mut streak = Vec::new();
         let min_streak = if anchors == Anchors::Strict { MIN_MATCHES } else { MIN_STREAK };
         // The steps from `end` on start at or above the current revision.
-        let (mut end, mut run) = (bounds.adds.len(), 0);
+        let mut end = bounds.adds.len();
+        let mut run = 0;
         for (row, revision) in self.samples(bounds).rev() {
             while end > 0 {
                 bounds.backward(end - 1);
@@ -161,8 +163,10 @@ impl Journal<'_> {
     }
 
     fn is_anchor(&self, row: usize, step: usize, anchors: Anchors) -> bool {
+        if self.sources.table.rows[row].tombstone {
+            return false;
+        }
         let is_strong = match &self.steps[step].action {
-            _ if self.sources.table.rows[row].tombstone => return false,
             Action::Write(Op::Txn(txn)) => {
                 txn.compares.iter().any(|compare| compare.expected_revision().is_some())
             }
@@ -175,7 +179,8 @@ impl Journal<'_> {
     /// Lowers the upper bounds, from the oldest row to the newest.
     fn lower(&self, index: &PatternIndex, bounds: &mut Bounds) {
         // The steps before `start` end below the current revision.
-        let (mut start, count) = (0, bounds.adds.len());
+        let mut start = 0;
+        let count = bounds.adds.len();
         for (row, revision) in self.samples(bounds) {
             while start < count {
                 bounds.forward(start);

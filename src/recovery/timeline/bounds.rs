@@ -27,7 +27,7 @@ impl Bounds {
             Action::Write(op) => {
                 let mut writes = false;
                 op.each_leaf(&mut |leaf| writes |= !matches!(leaf, Op::Read(_)));
-                Span::at_most(writes.into())
+                Span::at_most(if writes { 1 } else { 0 })
             }
             _ => Span::one(0),
         });
@@ -36,7 +36,9 @@ impl Bounds {
         if open.start {
             bounds.adds[0] = Span::at_least(0);
         }
-        if let Some(last) = bounds.adds.last_mut().filter(|_| open.end) {
+        if open.end
+            && let Some(last) = bounds.adds.last_mut()
+        {
             *last = Span::at_least(0);
         }
         bounds.propagate();

@@ -44,7 +44,8 @@ impl Replay<'_> {
     pub(super) fn holds(&mut self, step: usize, compare: &Compare) -> Result<Belief, Error> {
         let test = compare.message();
         let Target::Key(key) = compare.target else {
-            let (mut all, mut any) = (Belief::TRUE, false);
+            let mut all = Belief::TRUE;
+            let mut any = false;
             let mut is_proven = !self.may_have_unknown_keys();
             let Some(keys) = self.keys_to_check(step, compare.target)? else {
                 return Ok(Belief::guess(true, Doubt::Unknown));
@@ -52,7 +53,8 @@ impl Replay<'_> {
             for (key, state) in keys {
                 is_proven &= state.is_proven;
                 if state.exists {
-                    (all, any) = (all.and(self.holds_for(key, &state, &test)?), true);
+                    all = all.and(self.holds_for(key, &state, &test)?);
+                    any = true;
                 }
             }
             // One proven failure decides, whatever other keys there are.
@@ -79,7 +81,10 @@ impl Replay<'_> {
             let is_blind = !state.is_proven
                 && state.origin == Origin::None
                 && self.journal.sources.trees.is_empty();
-            return Ok(Belief::guess(compare_missing_key(test) || is_blind && is_equality, doubt));
+            return Ok(Belief::guess(
+                compare_missing_key(test) || (is_blind && is_equality),
+                doubt,
+            ));
         };
         let (span, modified) = self.mod_revision(state.origin);
         let (digest, bytes);
@@ -110,7 +115,7 @@ impl Replay<'_> {
             _ => (false, false),
         };
         Ok(if is_open {
-            Belief::guess(holds || is_equality && could_be_equal, Doubt::Key(key))
+            Belief::guess(holds || (is_equality && could_be_equal), Doubt::Key(key))
         } else {
             Belief::guess(holds, doubt)
         })

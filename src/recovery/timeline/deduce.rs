@@ -70,7 +70,8 @@ pub(super) fn pin_swapped_revisions(journal: &Journal<'_>, bounds: &mut Bounds) 
             && bounds.at[number + 1].contains(revision)
             && bounds.at[number].contains(revision - 1)
         {
-            (bounds.at[number + 1], bounds.adds[number]) = (Span::one(revision), Span::one(1));
+            bounds.at[number + 1] = Span::one(revision);
+            bounds.adds[number] = Span::one(1);
         }
         bounds.backward(number);
         if let Action::Write(Op::Txn(txn)) = &step.action

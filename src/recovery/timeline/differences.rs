@@ -13,7 +13,8 @@ impl Timeline<'_> {
 
     /// Returns the keys that lack a logged write, unless one of their rows differs from the WAL.
     fn keys_without_write(&self) -> BTreeSet<KeyId> {
-        let (replay, findings) = (&self.replay, &self.replay.findings);
+        let replay = &self.replay;
+        let findings = &self.replay.findings;
         let keys = &replay.journal.keys;
         let rows = findings.overruled.union(&findings.disputed_rows);
         let differing = BTreeSet::from_iter(rows.filter_map(|number| keys.key_of_row(*number)));

@@ -76,7 +76,8 @@ impl<'s> Journal<'s> {
         let mut converter = Converter::default();
         let (steps, discarded) = read_steps(sources, &mut converter)?;
         converter.keys.index_rows(&sources.table, &converter.leases)?;
-        let (mut gaps, mut lease_steps) = (Vec::new(), HashMap::<_, Vec<_>>::new());
+        let mut gaps = Vec::new();
+        let mut lease_steps = HashMap::<_, Vec<_>>::new();
         for (number, step) in steps.iter().enumerate() {
             match step.action {
                 Action::Gap(_) => gaps.push(number),
@@ -170,7 +171,8 @@ fn read_steps(
             }
         }
     };
-    let (mut last, mut discarded) = (0, Vec::new());
+    let mut last = 0;
+    let mut discarded = Vec::new();
     sources.logs.each_entry(0..=u64::MAX, |entry| {
         // An entry that cannot be decoded becomes part of a gap.
         let Ok(payload) = Payload::decode(entry) else { return Ok(()) };
@@ -178,8 +180,11 @@ fn read_steps(
             skip(&mut steps, last, entry.index - 1);
         }
         last = entry.index;
+        if payload.cluster_version().is_some() {
+            steps.push(Step { index: entry.index, action: Action::Version });
+            return Ok(());
+        }
         let action = match &payload {
-            _ if payload.cluster_version().is_some() => Some(Action::Version),
             Payload::V3(request) => converter.action(request),
             Payload::ConfChange => {
                 let mut requests = Vec::new();
@@ -191,12 +196,13 @@ fn read_steps(
                     .flatten()
                     .filter_map(|request| converter.action(request))
                     .collect();
-                (!actions.is_empty()).then(|| {
-                    let keys = actions.iter().flat_map(Action::written_keys).collect();
-                    let indexes = entry.index..entry.index + requests.len() as u64;
-                    discarded.push(Discarded { step: steps.len(), indexes, keys });
-                    Action::Gap(actions.len() as i64)
-                })
+                if actions.is_empty() {
+                    return Ok(());
+                }
+                let keys = actions.iter().flat_map(Action::written_keys).collect();
+                let indexes = entry.index..entry.index + requests.len() as u64;
+                discarded.push(Discarded { step: steps.len(), indexes, keys });
+                Some(Action::Gap(actions.len() as i64))
             }
             _ => None,
         };

@@ -126,7 +126,7 @@ impl Keys {
         if !self.ranges.is_empty() || !leases.is_empty() {
             for row in &table.rows {
                 table.read(row, |kv| {
-                    if in_range(kv.key) || kv.lease != 0 && leases.contains(&kv.lease) {
+                    if in_range(kv.key) || (kv.lease != 0 && leases.contains(&kv.lease)) {
                         self.intern(kv.key);
                     }
                 })?;

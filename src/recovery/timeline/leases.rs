@@ -105,7 +105,10 @@ impl Leases {
     }
 
     pub(super) fn checkpoint(&mut self, checkpoints: &[LeaseCheckpoint]) {
-        for checkpoint in checkpoints.iter().filter(|_| self.stores_checkpoints) {
+        if !self.stores_checkpoints {
+            return;
+        }
+        for checkpoint in checkpoints {
             if let Some(State { record: Some(record), .. }) = self.states.get_mut(&checkpoint.id) {
                 record.remaining_ttl = checkpoint.remaining_ttl;
             }
@@ -114,7 +117,8 @@ impl Leases {
 
     /// Notes that lost entries may have granted or revoked any lease.
     pub(super) fn forget(&mut self) {
-        (self.is_complete, self.is_filled) = (false, false);
+        self.is_complete = false;
+        self.is_filled = false;
         for state in self.states.values_mut() {
             state.exists = state.exists.doubted(Doubt::LostWrite);
         }
@@ -138,9 +142,11 @@ impl Leases {
         let state = |lease: Lease| (lease.id, State { exists: Belief::TRUE, record: Some(lease) });
         let mut stored: HashMap<_, _> = buckets.leases().into_iter().map(state).collect();
         let may_be_ahead = |id: i64| changes(journal, id, point.position..point.reach);
-        let agrees =
-            |id: &i64| match (self.states.get(id), stored.get(id).and_then(|state| state.record)) {
-                _ if may_be_ahead(*id) => true,
+        let agrees = |id: &i64| {
+            if may_be_ahead(*id) {
+                return true;
+            }
+            match (self.states.get(id), stored.get(id).and_then(|state| state.record)) {
                 (None, _) => !self.is_complete,
                 (Some(State { exists: Belief::TRUE, record: Some(own) }), Some(other))
                     if self.is_complete =>
@@ -148,13 +154,15 @@ impl Leases {
                     is_stored_ttl(own.ttl, other.ttl)
                 }
                 (Some(own), other) => own.exists != Belief::proven(other.is_none()),
-            };
+            }
+        };
         let all_agree = self.states.keys().chain(stored.keys()).all(agrees);
         if all_agree || !keep_own {
             let is_kept = |id: &i64| self.is_complete && may_be_ahead(*id);
             stored.retain(|id, _| !is_kept(id));
             stored.extend(self.states.drain().filter(|(id, _)| is_kept(id)));
-            (self.states, self.is_complete) = (stored, true);
+            self.states = stored;
+            self.is_complete = true;
         }
         all_agree
     }

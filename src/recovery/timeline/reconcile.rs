@@ -38,11 +38,13 @@ impl Replay<'_> {
         revision: i64,
         is_whole: bool,
     ) -> Result<(), Error> {
-        let (table, keys) = (&self.journal.sources.table, &self.journal.keys);
+        let table = &self.journal.sources.table;
+        let keys = &self.journal.keys;
         let stored = table.rows_of(revision);
         let is_complete = self.journal.coverage.horizon(Span::one(revision)) == 0;
         for (number, sub) in (first..self.writes.len()).zip(0..) {
-            (self.writes[number].sub, self.writes[number].is_exact) = (sub, is_whole);
+            self.writes[number].sub = sub;
+            self.writes[number].is_exact = is_whole;
             let write = self.writes[number];
             let row = if is_whole {
                 let found = table.rows[stored.clone()].binary_search_by_key(&sub, |row| row.sub);
@@ -70,7 +72,9 @@ impl Replay<'_> {
         let count = (self.writes.len() - first) as u32;
         for row in stored.filter(|row| is_whole && table.rows[*row].sub >= count) {
             if self.checksummed || !table.rows[row].is_evidence() {
-                self.findings.rewritten += u64::from(table.rows[row].is_evidence());
+                if table.rows[row].is_evidence() {
+                    self.findings.rewritten += 1;
+                }
                 self.findings.overruled.insert(row);
             } else {
                 self.findings.disputed_rows.insert(row);
@@ -80,20 +84,25 @@ impl Replay<'_> {
     }
 
     fn check_row(&mut self, number: usize, row: usize) -> Result<(), Error> {
-        let (table, keys) = (&self.journal.sources.table, &self.journal.keys);
-        let (stored, write) = (&table.rows[row], self.writes[number]);
+        let table = &self.journal.sources.table;
+        let keys = &self.journal.keys;
+        let stored = &table.rows[row];
+        let write = self.writes[number];
         let (lease, counters) = table.read(stored, |kv| (kv.lease, (kv.create, kv.version)))?;
+        let content = || if stored.tombstone { None } else { Some((keys.digest(row), lease)) };
         let same_content = keys.key_of_row(row) == Some(write.key)
-            && write.record.map(|record| (record.digest, record.lease))
-                == (!stored.tombstone).then(|| (keys.digest(row), lease));
+            && write.record.map(|record| (record.digest, record.lease)) == content();
         let same_counters = write.record.is_none_or(|record| {
             !record.counters_are_exact || (record.create, record.version) == counters
         });
         let must_yield = self.checksummed || !stored.is_evidence();
         if same_content && (same_counters || !must_yield) {
-            (self.findings.confirmed[row], self.writes[number].is_stored) = (true, true);
-            // Either this row or the previous row of the key is corrupt.
-            self.findings.disputed_rows.extend((!same_counters).then_some(row));
+            self.findings.confirmed[row] = true;
+            self.writes[number].is_stored = true;
+            if !same_counters {
+                // Either this row or the previous row of the key is corrupt.
+                self.findings.disputed_rows.insert(row);
+            }
             return Ok(());
         }
         let is_overwritten = !self.settings.prefer_trees && self.is_overwritten(&write, row)?;
@@ -102,13 +111,17 @@ impl Replay<'_> {
             self.findings.disputed_rows.insert(row);
             return Ok(());
         }
-        self.findings.rewritten += u64::from(!is_overwritten && stored.is_evidence());
+        if !is_overwritten && stored.is_evidence() {
+            self.findings.rewritten += 1;
+        }
         self.findings.overruled.insert(row);
         self.findings.replaced.insert(number, row);
         let write = &mut self.writes[number];
-        (write.sub, write.is_exact) = (stored.sub, true);
-        if let Some(record) =
-            write.record.as_mut().filter(|record| !record.counters_are_exact && !stored.tombstone)
+        write.sub = stored.sub;
+        write.is_exact = true;
+        if let Some(record) = &mut write.record
+            && !record.counters_are_exact
+            && !stored.tombstone
         {
             (record.create, record.version) = counters;
             record.counters_are_exact = stored.is_evidence();
@@ -119,7 +132,8 @@ impl Replay<'_> {
     /// Returns whether a row looks like the row of `write` with some bytes overwritten.
     fn is_overwritten(&mut self, write: &Write, row: usize) -> Result<bool, Error> {
         let table = &self.journal.sources.table;
-        let (stored, key) = (&table.rows[row], self.journal.keys.name(write.key));
+        let stored = &table.rows[row];
+        let key = self.journal.keys.name(write.key);
         let mut values = std::mem::take(&mut self.values);
         let value = write.record.map(|record| self.value(&record, &mut values)).transpose()?;
         self.values = values;
@@ -133,7 +147,7 @@ impl Replay<'_> {
         let writers = self.journal.writers(row, 0..self.journal.steps.len(), &self.bounds);
         Ok(is_similar
             && writers.is_none_or(|writers| {
-                writers == (step, step) || self.checksummed && stored.tombstone
+                writers == (step, step) || (self.checksummed && stored.tombstone)
             }))
     }
 }

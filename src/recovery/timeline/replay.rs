@@ -198,15 +198,16 @@ impl<'j> Replay<'j> {
 
     /// Returns whether a write may have created a row that the table lacks.
     pub(in crate::recovery) fn may_be_unstored(&self, number: usize) -> bool {
-        let (write, rows) = (&self.writes[number], &self.journal.sources.table.rows);
+        let write = &self.writes[number];
+        let rows = &self.journal.sources.table.rows;
         let span = self.span_of(write);
         // A stored row in the revision of an exact write is a later write of that transaction.
-        let before = span.low - i64::from(write.is_exact);
+        let before = if write.is_exact { span.low - 1 } else { span.low };
         let trees = self.last_row(write.key, before).map_or(0, |row| rows[row].trees);
         self.findings.replaced.contains_key(&number)
-            || !write.is_stored
+            || (!write.is_stored
                 && self.bounds.adds[write.step as usize].high > 0
-                && !self.journal.coverage.shows_successor(trees, span)
+                && !self.journal.coverage.shows_successor(trees, span))
     }
 
     /// Describes the requests whose outcome the WAL does not determine, unless a tree shows it.
@@ -248,7 +249,7 @@ impl<'j> Replay<'j> {
             Action::Write(op) => {
                 self.admit_rows()?;
                 let wrote = self.write(step, op)?;
-                return Ok(self.revision() + i64::from(wrote));
+                return Ok(if wrote { self.revision() + 1 } else { self.revision() });
             }
             Action::Grant { lease, ttl } => {
                 let existed = self.leases.exists(self.journal, step, *lease);
@@ -266,7 +267,8 @@ impl<'j> Replay<'j> {
             return;
         }
         self.bounds.forward(step);
-        (self.checksummed, self.compacted_is_known) = (false, false);
+        self.checksummed = false;
+        self.compacted_is_known = false;
         if step + 1 < self.journal.steps.len() {
             self.leases.forget();
             self.candidates.reopen();
@@ -334,8 +336,9 @@ impl<'j> Replay<'j> {
                 if differs && is_comparable {
                     self.findings.buckets.insert("the compacted revision");
                 }
-                if !(differs && keep_own || may_be_ahead && self.compacted_is_known) {
-                    (self.compacted, self.compacted_is_known) = (stored.compacted(), true);
+                if !((differs && keep_own) || (may_be_ahead && self.compacted_is_known)) {
+                    self.compacted = stored.compacted();
+                    self.compacted_is_known = true;
                 }
             }
         }

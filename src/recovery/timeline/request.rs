@@ -159,10 +159,13 @@ impl Converter {
 
     fn put(&mut self, put: &pb::PutRequest) -> Op {
         let pb::PutRequest { lease, ignore_value, ignore_lease, .. } = *put;
-        self.leases.extend((lease != 0).then_some(lease));
+        if lease != 0 {
+            self.leases.insert(lease);
+        }
         self.puts += 1;
         self.total_puts += 1;
-        let (key, digest) = (self.keys.intern(&put.key), digest(&put.value));
+        let key = self.keys.intern(&put.key);
+        let digest = digest(&put.value);
         Op::Put(Put { key, ordinal: self.puts - 1, digest, lease, ignore_value, ignore_lease })
     }
 

@@ -56,7 +56,7 @@ impl<'j> Timeline<'j> {
     /// up for them.
     pub(in crate::recovery) fn finds_lost_rows(&self) -> bool {
         let replay = &self.replay;
-        self.disputed_entries.is_some() || !replay.checksummed && has_disputed_key(replay)
+        self.disputed_entries.is_some() || (!replay.checksummed && has_disputed_key(replay))
     }
 
     /// Replays again, up to `revision`.
@@ -88,7 +88,8 @@ pub(in crate::recovery) fn solve<'j>(journal: &'j Journal<'j>) -> Result<Timelin
     let is_misplaced =
         || !timeline.misplaced_trees.is_empty() || journal.damaged_tree_is_ahead(&timeline.replay);
     timeline.doubts_damaged_trees = journal.sources.trees.iter().any(|tree| !tree.is_intact)
-        && (timeline.disputed_entries.is_some() || !timeline.replay.checksummed && is_misplaced());
+        && (timeline.disputed_entries.is_some()
+            || (!timeline.replay.checksummed && is_misplaced()));
     Ok(timeline)
 }
 
@@ -104,7 +105,10 @@ pub(in crate::recovery) fn solve_strictly<'j>(
     }
     let replay = journal.converge(bounds, Settings::default(), Anchors::Strict)?;
     let is_consistent = agrees(&replay) && replay.findings.rewritten == 0;
-    Ok(is_consistent.then(|| journal.build_timeline(replay, misplaced, [])))
+    if !is_consistent {
+        return Ok(None);
+    }
+    Ok(Some(journal.build_timeline(replay, misplaced, [])))
 }
 
 impl Journal<'_> {
@@ -118,7 +122,8 @@ impl Journal<'_> {
             self.align(&mut bounds, Anchors::Any);
             let settings = Settings { ignored_tree: Some(point.number), ..Settings::default() };
             let replay = self.converge(bounds, settings, Anchors::Any)?;
-            let (at, revision) = (&replay.bounds.at, point.tree.revision);
+            let at = &replay.bounds.at;
+            let revision = point.tree.revision;
             if at[point.position].intersect(revision).is_empty()
                 && replay.findings.rewritten == 0
                 && agrees(&replay)
@@ -127,7 +132,7 @@ impl Journal<'_> {
                 let skipped =
                     at[1..].partition_point(|after| after.high <= revision.low)..point.position;
                 let is_in_doubt = point.tree.is_intact || !replay.checksummed;
-                let skipped = skipped.filter(|_| is_in_doubt);
+                let skipped = if is_in_doubt { skipped } else { 0..0 };
                 misplaced.push(point.number);
                 return Ok(self.build_timeline(replay, misplaced, skipped));
             }
@@ -226,7 +231,8 @@ impl Journal<'_> {
             self.initial_bounds(&|_| false, Open { start: true, end: false });
         self.align(&mut bounds, Anchors::Any);
         let mut settings = Settings { prefer_trees: true, ..Settings::default() };
-        let (mut reported, mut round) = (BTreeSet::new(), 0);
+        let mut reported = BTreeSet::new();
+        let mut round = 0;
         loop {
             round += 1;
             let replay = self.converge(bounds.clone(), settings.clone(), Anchors::Any)?;
@@ -262,7 +268,8 @@ impl Journal<'_> {
         open: Open,
     ) -> (Bounds, Vec<usize>) {
         let sources = self.sources;
-        let (mut bounds, mut misplaced) = (Bounds::new(self, open), Vec::new());
+        let mut bounds = Bounds::new(self, open);
+        let mut misplaced = Vec::new();
         let last_row = sources.table.rows.iter().rfind(|row| row.is_evidence() || row.length == 0);
         if !bounds.restrict(self.steps.len(), Span::at_least(last_row.map_or(1, |row| row.main))) {
             return self.initial_bounds(ignored, Open { end: true, ..open });
@@ -301,7 +308,7 @@ impl Journal<'_> {
         for _ in 1..MAX_PASSES {
             let is_gap = |step: &usize| matches!(self.steps[*step].action, Action::Gap(_));
             if !replay.findings.disputed_steps.is_empty()
-                || replay.unproven.iter().all(is_gap) && replay.checksummed
+                || (replay.unproven.iter().all(is_gap) && replay.checksummed)
             {
                 break;
             }
@@ -335,7 +342,8 @@ impl Journal<'_> {
         misplaced_trees: Vec<usize>,
         disputed: impl IntoIterator<Item = usize>,
     ) -> Timeline<'j> {
-        let (mut disputed_keys, mut disputed_entries) = (BTreeSet::new(), None);
+        let mut disputed_keys = BTreeSet::new();
+        let mut disputed_entries = None;
         for number in disputed {
             let step = &self.steps[number];
             let Action::Write(_) = &step.action else { continue };

@@ -137,7 +137,8 @@ impl Replay<'_> {
 
     /// Returns the last stored row of a key up to a revision.
     pub(in crate::recovery) fn last_row(&self, key: KeyId, revision: i64) -> Option<usize> {
-        let (all, table) = (self.journal.keys.rows(key), &self.journal.sources.table);
+        let all = self.journal.keys.rows(key);
+        let table = &self.journal.sources.table;
         let count = all.partition_point(|row| table.rows[*row as usize].main <= revision);
         all[..count]
             .iter()
@@ -377,7 +378,8 @@ impl Replay<'_> {
 
     /// Appends a write, and updates the slot of its key.
     pub(super) fn push(&mut self, write: Write) {
-        let (slot, number) = (&mut self.slots[write.key.index()], Some(self.writes.len() as u32));
+        let slot = &mut self.slots[write.key.index()];
+        let number = Some(self.writes.len() as u32);
         match write.outcome {
             Outcome::Proven => *slot = Slot { proven: number, ..Slot::default() },
             Outcome::Guessed => slot.guessed = number,

@@ -45,7 +45,8 @@ impl Replay<'_> {
 
         // A proven outcome must fit the bounds. A guess leaves them as they are.
         let room = self.bounds.room(step);
-        let adds = if writes.is_proven() { Span::one(writes.likely.into()) } else { room };
+        let likely_revisions = if writes.likely { 1 } else { 0 };
+        let adds = if writes.is_proven() { Span::one(likely_revisions) } else { room };
         if adds.intersect(room).is_empty() {
             self.findings.disputed_steps.push(step);
             self.settings.disputed.insert(step);
@@ -70,7 +71,8 @@ impl Replay<'_> {
         if self.bounds.at[step + 1].high > self.limit() {
             accepted = accepted.and(Belief::guess(self.revision() < self.limit(), Doubt::Unknown));
         }
-        let (first, mut is_whole) = (self.writes.len(), true);
+        let first = self.writes.len();
+        let mut is_whole = true;
         // If the step wrote and has one operation on one key, that key existed.
         let is_only = adds.low > 0 && leaves.len() == 1;
         for leaf in &leaves {
@@ -79,8 +81,10 @@ impl Replay<'_> {
                 self.leases.revoke(*lease, runs, adds.high == 0 && leaf.writes == Belief::TRUE);
             }
             // An operation that cannot have run, or that has no room for a row, changes nothing.
+            if runs == Belief::FALSE || (adds.high == 0 && runs != Belief::TRUE) {
+                continue;
+            }
             is_whole &= match leaf.op {
-                _ if runs == Belief::FALSE || adds.high == 0 && runs != Belief::TRUE => true,
                 Op::Put(put) => self.put(step, put, runs)?,
                 Op::Delete(target) => self.delete(step, *target, runs, is_only)?,
                 Op::Read(_) | Op::Txn(_) => true,
@@ -88,14 +92,14 @@ impl Replay<'_> {
         }
         // Only proven writes with an exact revision can be compared with the stored rows.
         let all_proven = self.writes[first..].iter().all(|write| write.outcome == Outcome::Proven);
-        let revision = self.bounds.written(step, step).exact().filter(|_| adds.low > 0);
-        self.checksummed &= !is_disputed && (adds.high == 0 || is_whole && revision.is_some());
-        match revision.filter(|_| all_proven) {
-            Some(revision) => self.reconcile(first, revision, is_whole)?,
-            None if adds.high > 0 => self.unproven.push(step),
-            None => {}
+        let revision = if adds.low > 0 { self.bounds.written(step, step).exact() } else { None };
+        self.checksummed &= !is_disputed && (adds.high == 0 || (is_whole && revision.is_some()));
+        if all_proven && let Some(revision) = revision {
+            self.reconcile(first, revision, is_whole)?;
+        } else if adds.high > 0 {
+            self.unproven.push(step);
         }
-        Ok(adds.nearest(writes.likely.into()) > 0)
+        Ok(adds.nearest(likely_revisions) > 0)
     }
 
     /// Collects the operations that the comparisons may lead to. All see the state before the step.
@@ -107,8 +111,10 @@ impl Replay<'_> {
         distrust: Doubt,
         leaves: &mut Vec<Leaf<'o>>,
     ) -> Result<(), Error> {
+        if reached == Belief::FALSE {
+            return Ok(());
+        }
         let writes = match op {
-            _ if reached == Belief::FALSE => return Ok(()),
             Op::Put(_) => Belief::TRUE,
             Op::Read(_) => Belief::FALSE,
             Op::Delete(target) => self.any_exists(*target)?.doubted(distrust),
@@ -229,7 +235,8 @@ impl Replay<'_> {
     /// Returns whether the put is proven.
     fn put(&mut self, step: usize, put: &Put, mut runs: Belief) -> Result<bool, Error> {
         let state = self.state(put.key);
-        let (before, span) = (self.record(&state)?, self.bounds.written(step, step));
+        let before = self.record(&state)?;
+        let span = self.bounds.written(step, step);
         if runs == Belief::TRUE && put.lease != 0 {
             self.leases.confirm(put.lease);
         }
@@ -260,7 +267,9 @@ impl Replay<'_> {
             }
             _ => {}
         }
-        if let Some(before) = before.filter(|_| put.ignore_lease) {
+        if put.ignore_lease
+            && let Some(before) = before
+        {
             record.lease = before.lease;
         }
         self.add(step, put.key, &state, runs, Some(record), true);
@@ -283,7 +292,7 @@ impl Replay<'_> {
         };
         let mut is_whole = is_listed && runs.is_proven() && !self.is_open_ended(target);
         for (key, state) in keys {
-            let has_row = state.is_proven || is_only && matches!(target, Target::Key(_));
+            let has_row = state.is_proven || (is_only && matches!(target, Target::Key(_)));
             is_whole &= has_row;
             if runs == Belief::TRUE {
                 self.candidates.close(target, key, &state);
@@ -354,10 +363,12 @@ impl Replay<'_> {
             Doubt::LostWrite => is_input,
             Doubt::Unknown => is_kept,
         };
-        let outcome = match runs {
-            Belief::TRUE => Outcome::Proven,
-            _ if runs.likely && !is_protected => Outcome::Guessed,
-            _ => Outcome::Possible,
+        let outcome = if runs == Belief::TRUE {
+            Outcome::Proven
+        } else if runs.likely && !is_protected {
+            Outcome::Guessed
+        } else {
+            Outcome::Possible
         };
         #[cfg(test)]
         if matches!((outcome, runs.doubt), (Outcome::Guessed, Doubt::Unknown | Doubt::Key(_)))

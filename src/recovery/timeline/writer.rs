@@ -42,10 +42,11 @@ impl Replay<'_> {
         let steps = steps.filter(|step| self.bounds.adds[*step].high > 0);
         let is_gap = |step: usize| matches!(self.journal.steps[step].action, Action::Gap(_));
         for step in steps.clone() {
-            let op = match &self.journal.steps[step].action {
-                Action::Write(op) => op,
-                _ if steps.clone().all(is_gap) => return Err(Unattributed::NotInWal),
-                _ => return Err(Unattributed::MayNotBeInWal),
+            let Action::Write(op) = &self.journal.steps[step].action else {
+                if steps.clone().all(is_gap) {
+                    return Err(Unattributed::NotInWal);
+                }
+                return Err(Unattributed::MayNotBeInWal);
             };
             if let Some(kind) = self.describe(op, &pair.key, value) {
                 if found.is_ok() {
@@ -85,7 +86,9 @@ impl Replay<'_> {
                 (Op::Delete(Target::Lease(_)), None) => true,
                 _ => false,
             };
-            matching.extend(matches.then_some(leaf));
+            if matches {
+                matching.push(leaf);
+            }
         });
         Some(match (op, &matching[..]) {
             (_, []) => return None,

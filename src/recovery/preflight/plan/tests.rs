@@ -27,7 +27,8 @@ fn one_member_passes_its_old_data_whatever_the_clock_says() {
     for content in contents() {
         for revision in REVISIONS {
             for day in [0, 1, 730, 5000] {
-                let (request, old) = (request(&cluster, content, day), old(Some(revision)));
+                let request = request(&cluster, content, day);
+                let old = old(Some(revision));
                 let Decision { bump, token, .. } = request.decide(Some(&old)).unwrap();
                 assert!(bump > 0 && content.revision + bump > revision, "{request:?} {old:?}");
                 assert_eq!((&*token, request.harms(&old).unwrap()), ("mine", Vec::new()));
