@@ -34,8 +34,10 @@ pub(crate) fn has_exact_keys<K: AsRef<[u8]>>(
         missing.remove(key.as_ref());
         has_keys = true;
     }
-    for key in missing.iter().filter(|_| has_keys) {
-        warn(format_args!("deleted key not found: {}", escape(key)));
+    if has_keys {
+        for key in &missing {
+            warn(format_args!("deleted key not found: {}", escape(key)));
+        }
     }
     missing.is_empty()
 }

@@ -89,11 +89,13 @@ impl DiffFlags {
         if self.kubernetes.is_set() && !self.values {
             return Err("--encryption-config and --show-secrets need --values".into());
         }
-        let values = self.values.then(|| self.kubernetes.printer(Format::Yaml));
-        let values = values.transpose().map_err(|error| error.to_string())?;
+        if !self.values {
+            return Ok(DiffPrinter { flags: self, values: None });
+        }
+        let printer = self.kubernetes.printer(Format::Yaml).map_err(|error| error.to_string())?;
         let is_on_screen = format == SummaryFormat::Text && io::stdout().is_terminal();
-        let values = values.map(|printer| printer.under(root).hiding_managed_fields(is_on_screen));
-        Ok(DiffPrinter { flags: self, values })
+        let printer = printer.under(root).hiding_managed_fields(is_on_screen);
+        Ok(DiffPrinter { flags: self, values: Some(printer) })
     }
 }
 
@@ -151,7 +153,9 @@ impl DiffPrinter<'_> {
         }
         let unmatched = RefCell::new(Unmatched::new(selector));
         let observe = |pair: &Result<KeyValue, SourceError>| {
-            pair.iter().for_each(|pair| unmatched.borrow_mut().observe(&pair.key));
+            if let Ok(pair) = pair {
+                unmatched.borrow_mut().observe(&pair.key);
+            }
         };
         let mut old = a.scan(selector, Fetch::Values, NO_PROGRESS)?.inspect(observe).peekable();
         let mut new = b.scan(selector, Fetch::Values, progress)?.inspect(observe).peekable();
@@ -226,7 +230,8 @@ impl DiffPrinter<'_> {
         write: &mut dyn FnMut(&Sides) -> io::Result<()>,
     ) -> Result<DiffTotals, SourceError> {
         let mut totals = DiffTotals::default();
-        let (mut ignored, mut examples) = (DiffTotals::default(), Vec::new());
+        let mut ignored = DiffTotals::default();
+        let mut examples = Vec::new();
         for sides in &mut found.changes {
             let sides = sides?;
             if self.flags.skip_leased && sides.iter().flatten().any(|pair| pair.lease != 0) {
@@ -287,9 +292,10 @@ impl DiffPrinter<'_> {
             [a, 0] => format!(" (revision {a} to file)"),
             [a, b] => format!(" (revision {a} to {b})"),
         };
-        match self.flags.removed {
-            true => writeln!(out, "{removed} removed{sides}")?,
-            false => writeln!(out, "{added} added, {removed} removed, {changed} changed{sides}")?,
+        if self.flags.removed {
+            writeln!(out, "{removed} removed{sides}")?;
+        } else {
+            writeln!(out, "{added} added, {removed} removed, {changed} changed{sides}")?;
         }
         match &found.divergence {
             None => {}
@@ -323,7 +329,8 @@ impl DiffPrinter<'_> {
         let members = |DiffTotals { added, removed, changed }| {
             format!(r#","added":{added},"removed":{removed},"changed":{changed}"#)
         };
-        let ([a, b], early) = (found.revisions, found.totals.map(members).unwrap_or_default());
+        let [a, b] = found.revisions;
+        let early = found.totals.map(members).unwrap_or_default();
         write!(out, r#"{{"revision_a":{a},"revision_b":{b}{early},"#)?;
         write!(out, r#""history":{},"changes":["#, json!(found.divergence))?;
         let mut separator = "";

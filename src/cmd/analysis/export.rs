@@ -161,7 +161,9 @@ impl Export<'_> {
     ) -> Result<ExportSummary, TaskError> {
         // A live key also shows that an exclusion is spelled right, and needs no history.
         let mut keys = vec![Keys::Live(source)];
-        keys.extend(self.flags.deleted.then_some(Keys::Deleted(source)));
+        if self.flags.deleted {
+            keys.push(Keys::Deleted(source));
+        }
         self.flags.keys.patterns.check(&self.selector, &keys)?.reject()?;
         let fill = |write_key: WriteKey<'_>, findings: &mut Findings| {
             let progress = match self.flags.path() {
@@ -226,58 +228,24 @@ impl Export<'_> {
         stdout: &mut dyn Write,
     ) -> Result<ExportSummary, TaskError> {
         let is_map = self.flags.format == Some(FileFormat::Yaml);
-        let write_plain = |out: &mut dyn Write| -> Result<ExportSummary, TaskError> {
-            let missing = self.selector.exact_keys().iter().cloned().collect();
-            let mut findings =
-                Findings { missing, unmatched: self.selector.terms(), ..Findings::default() };
-            if is_map {
-                let mut map = MapWriter::default();
-                let mut add = |pair: &KeyValue, _, _| {
-                    map.add(pair);
-                    Ok(())
-                };
-                fill(&mut add, &mut findings)?;
-                self.report(&findings)?;
-                map.finish(out)?;
-                let Findings { keys, compacted: compacted_keys, .. } = findings;
-                return Ok(ExportSummary { revision, keys, leases: 0, compacted_keys });
-            }
-            let extent = match self.flags.deleted {
-                true => Extent::none(),
-                false => self.of_source.clone().narrowed_to(&self.selector),
-            };
-            let mut writer = Writer::begin(out, revision, extent, lease_ttls)?;
-            fill(
-                &mut |pair, deleted, unproven| writer.key(pair, deleted, unproven),
-                &mut findings,
-            )?;
-            writer.write_pending()?;
-            // A failure leaves out the end record, so that an import in the same pipe fails too.
-            self.report(&findings)?;
-            Ok(ExportSummary { compacted_keys: findings.compacted, ..writer.finish()? })
-        };
-        let write_to = |out: &mut dyn Write| -> Result<ExportSummary, TaskError> {
-            let Some(compression) = self.compression else { return write_plain(out) };
-            let mut buffer = BufWriter::with_capacity(1 << 16, Compressor::new(compression, out)?);
-            let summary = write_plain(&mut buffer)?;
-            buffer.into_inner().map_err(io::IntoInnerError::into_error)?.finish()?;
-            Ok(summary)
-        };
         let Some(path) = self.flags.path() else {
             if format == SummaryFormat::Yaml && !is_map {
                 warn("-w yaml applies to the summary of --out; --format yaml exports a map");
             }
-            return write_to(stdout);
+            return self.write_to(revision, lease_ttls, fill, stdout);
         };
-        let file = match is_map {
+        let file = if !is_map {
+            OutFile::create(path, SIGNATURE)
+        } else if has_yaml_name(path) {
             // The command that follows the warning about the file's name replaces that export.
-            true if has_yaml_name(path) => OutFile::create(path, MapWriter::SIGNATURE)
-                .or_else(|_| OutFile::create(path, SIGNATURE)),
-            true => OutFile::create(path, MapWriter::SIGNATURE),
-            false => OutFile::create(path, SIGNATURE),
+            OutFile::create(path, MapWriter::SIGNATURE)
+                .or_else(|_| OutFile::create(path, SIGNATURE))
+        } else {
+            OutFile::create(path, MapWriter::SIGNATURE)
         };
         let mut file = file.map_err(|error| SourceError::Read(error.into()))?;
-        let summary = write_to(file.writer()).map_err(|error| match error {
+        let written = self.write_to(revision, lease_ttls, fill, file.writer());
+        let summary = written.map_err(|error| match error {
             TaskError::Source(SourceError::Output(error)) => {
                 Error::new(file.describe(&error)).into()
             }
@@ -293,6 +261,58 @@ impl Export<'_> {
             writeln!(out, "Exported {keys} and {leases} at revision {}", summary.revision)
         })?;
         Ok(summary)
+    }
+
+    /// Writes the export to `out`, and compresses it if the flags ask for that.
+    fn write_to(
+        &self,
+        revision: i64,
+        lease_ttls: LeaseTtls<'_>,
+        fill: impl FnOnce(WriteKey<'_>, &mut Findings) -> Result<(), SourceError>,
+        out: &mut dyn Write,
+    ) -> Result<ExportSummary, TaskError> {
+        let Some(compression) = self.compression else {
+            return self.write_plain(revision, lease_ttls, fill, out);
+        };
+        let mut buffer = BufWriter::with_capacity(1 << 16, Compressor::new(compression, out)?);
+        let summary = self.write_plain(revision, lease_ttls, fill, &mut buffer)?;
+        buffer.into_inner().map_err(io::IntoInnerError::into_error)?.finish()?;
+        Ok(summary)
+    }
+
+    fn write_plain(
+        &self,
+        revision: i64,
+        lease_ttls: LeaseTtls<'_>,
+        fill: impl FnOnce(WriteKey<'_>, &mut Findings) -> Result<(), SourceError>,
+        out: &mut dyn Write,
+    ) -> Result<ExportSummary, TaskError> {
+        let missing = self.selector.exact_keys().iter().cloned().collect();
+        let mut findings =
+            Findings { missing, unmatched: self.selector.terms(), ..Findings::default() };
+        if self.flags.format == Some(FileFormat::Yaml) {
+            let mut map = MapWriter::default();
+            let mut add = |pair: &KeyValue, _, _| {
+                map.add(pair);
+                Ok(())
+            };
+            fill(&mut add, &mut findings)?;
+            self.report(&findings)?;
+            map.finish(out)?;
+            let Findings { keys, compacted: compacted_keys, .. } = findings;
+            return Ok(ExportSummary { revision, keys, leases: 0, compacted_keys });
+        }
+        let extent = if self.flags.deleted {
+            Extent::none()
+        } else {
+            self.of_source.clone().narrowed_to(&self.selector)
+        };
+        let mut writer = Writer::begin(out, revision, extent, lease_ttls)?;
+        fill(&mut |pair, deleted, unproven| writer.key(pair, deleted, unproven), &mut findings)?;
+        writer.write_pending()?;
+        // A failure leaves out the end record, so that an import in the same pipe fails too.
+        self.report(&findings)?;
+        Ok(ExportSummary { compacted_keys: findings.compacted, ..writer.finish()? })
     }
 
     fn write_deleted(
@@ -322,7 +342,9 @@ impl Export<'_> {
                 ),
                 Choice::Unchecked(error) => findings.unchecked.add(error, key),
             }
-            findings.unproven.extend(value.outcome_unknown.then(|| unknown_outcome(key)));
+            if value.outcome_unknown {
+                findings.unproven.push(unknown_outcome(key));
+            }
             write_key(&value.pair, deleted_revision, value.outcome_unknown)?;
             findings.keys += 1;
         }
@@ -368,9 +390,10 @@ impl Export<'_> {
         let is_strict = self.flags.strict == Some(true);
         let accepts_gaps = !is_strict && (self.force || self.flags.strict == Some(false));
         for (texts, is_accepted) in [(gaps, accepts_gaps), (unmatched, !is_strict)] {
-            match is_accepted {
-                true => texts.iter().for_each(warn),
-                false => errors.extend(texts),
+            if is_accepted {
+                texts.iter().for_each(warn);
+            } else {
+                errors.extend(texts);
             }
         }
         if errors.is_empty() {
@@ -394,9 +417,10 @@ impl Export<'_> {
             let unmatched = |term| format!("no exported key matches the {term}");
             return (missing.collect(), findings.unmatched.iter().map(unmatched).collect());
         }
-        let empty = match self.flags.deleted {
-            true => "no deleted keys match; if they were compacted, use an older snapshot",
-            false => "no keys match",
+        let empty = if self.flags.deleted {
+            "no deleted keys match; if they were compacted, use an older snapshot"
+        } else {
+            "no keys match"
         };
         ([empty.to_owned()].into_iter().chain(missing).collect(), Vec::new())
     }

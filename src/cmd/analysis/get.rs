@@ -47,9 +47,10 @@ impl Get<'_> {
         let is_sorted = descending || request.sort_by != SortBy::Key;
         let limit = if request.limit > 0 { request.limit } else { i64::MAX };
         let pairs = source.scan(self.selector, fetch, NO_PROGRESS)?;
-        let mut writer = match request.count_only || self.printer.is_some() {
-            true => None,
-            false => Some(RangeWriter::begin(self.output, Some(&self.header), out)?),
+        let mut writer = if request.count_only || self.printer.is_some() {
+            None
+        } else {
+            Some(RangeWriter::begin(self.output, Some(&self.header), out)?)
         };
         let mut count = 0;
         let mut passed = 0;
@@ -61,10 +62,14 @@ impl Get<'_> {
             }
             coverage.add(&pair.key);
             count += 1;
-            named += usize::from(self.selector.names(&pair.key));
+            if self.selector.names(&pair.key) {
+                named += 1;
+            }
             let passes = request.created.contains(pair.create_revision)
                 && request.modified.contains(pair.mod_revision);
-            passed += i64::from(passes);
+            if passes {
+                passed += 1;
+            }
             passes && (is_sorted || passed <= limit)
         }));
         if is_sorted {

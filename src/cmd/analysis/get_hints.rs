@@ -27,7 +27,10 @@ pub(crate) fn empty_key(error: Error) -> Error {
 
 /// Returns a hint for a key that was not found, if it looks like a glob.
 pub(crate) fn glob_hint(key: &[u8]) -> Option<String> {
-    key.contains(&b'*').then(|| format!("to match a pattern, use --glob {}", quote_key(key)))
+    if !key.contains(&b'*') {
+        return None;
+    }
+    Some(format!("to match a pattern, use --glob {}", quote_key(key)))
 }
 
 fn quote_key(key: &[u8]) -> String {

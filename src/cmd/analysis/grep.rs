@@ -247,24 +247,24 @@ impl Grep<'_> {
         let accepts = |key: &[u8], value: &[u8], _: i64| record(key, self.test(key, value));
         let progress = Progress::start_while_printing(Mode::Native, "searching");
         let update = |done, total| progress.update(done, total);
-        let fetch = match filter {
-            _ if flags.searches_only("keys") => Fetch::Keys,
-            Filter::InSource => Fetch::Matching(&accepts),
-            Filter::AfterSource => Fetch::Values,
+        let fetch = if flags.searches_only("keys") {
+            Fetch::Keys
+        } else {
+            match filter {
+                Filter::InSource => Fetch::Matching(&accepts),
+                Filter::AfterSource => Fetch::Values,
+            }
         };
         let is_tested = matches!(fetch, Fetch::Matching(_));
-        let limit = flags.max_count.unwrap_or(if flags.quiet && flags.strict != Some(true) {
-            1
-        } else {
-            usize::MAX
-        });
+        let stops_at_first = flags.quiet && flags.strict != Some(true);
+        let limit = flags.max_count.unwrap_or(if stops_at_first { 1 } else { usize::MAX });
         let hides_managed_fields = format == SummaryFormat::Text
             && !flags.show_managed_fields
             && io::stdout().is_terminal();
         let mut has_hidden = false;
         let mut keys = 0_u64;
         let mut searches = map_pairs(source.scan(&self.selector, fetch, &update)?, |pair, text| {
-            let tested = (!is_tested).then(|| self.test(&pair.key, &pair.value));
+            let tested = if is_tested { None } else { Some(self.test(&pair.key, &pair.value)) };
             self.search(pair, tested, format, hides_managed_fields, text)
         });
         // The workers read ahead. Only the pairs up to the last listed one count.
@@ -301,13 +301,10 @@ impl Grep<'_> {
             write_note("pass --show-managed-fields to see the matches in metadata.managedFields");
         }
         let needs_all_values = flags.strict.unwrap_or(keys == 0);
-        Ok(match keys {
-            _ if needs_all_values && unsearched.total() + unfinished.total() > 0 => {
-                Exit::CannotTell
-            }
-            0 => Exit::Error,
-            _ => Exit::Success,
-        })
+        if needs_all_values && unsearched.total() + unfinished.total() > 0 {
+            return Ok(Exit::CannotTell);
+        }
+        Ok(if keys == 0 { Exit::Error } else { Exit::Success })
     }
 
     fn test(&self, key: &[u8], value: &[u8]) -> Verdict {
@@ -331,15 +328,17 @@ impl Grep<'_> {
         hides_managed_fields: bool,
         out: &mut dyn Write,
     ) -> io::Result<Searched> {
-        let (mut limit, mut has_hidden) = (None, false);
+        let mut limit = None;
+        let mut has_hidden = false;
         if self.flags.prints_keys() && tested.as_ref().is_none_or(|verdict| verdict.is_listed) {
-            let find = || self.matcher.find(&self.decoder, &pair.key, &pair.value);
-            let mut found = self.flags.prints_lines().then(find);
-            if let Some(found) = &mut found {
+            if self.flags.prints_lines() {
+                let mut found = self.matcher.find(&self.decoder, &pair.key, &pair.value);
                 limit = found.limit;
                 has_hidden = hides_managed_fields && found.hide_managed_fields();
+                self.write_key(&pair, Some(&found), format, out)?;
+            } else {
+                self.write_key(&pair, None, format, out)?;
             }
-            self.write_key(&pair, found.as_ref(), format, out)?;
         }
         Ok(Searched { key: pair.key, tested, limit, has_hidden })
     }
@@ -366,9 +365,11 @@ impl Grep<'_> {
             if let Some(found) = found {
                 record["key_matches"] = found.key.into();
                 let lines = lines.iter().map(|line| {
-                    let context =
-                        line.is_context.then(|| ("context".to_owned(), Value::Bool(true)));
-                    [member("text", &line.text)].into_iter().chain(context).collect::<Value>()
+                    let mut object = Value::from_iter([member("text", &line.text)]);
+                    if line.is_context {
+                        object["context"] = true.into();
+                    }
+                    object
                 });
                 record["lines"] = lines.collect();
             }
@@ -405,7 +406,8 @@ fn highlight(
     if !color::is_enabled() {
         return whole;
     }
-    let (mut parts, mut end) = (Vec::new(), 0);
+    let mut parts = Vec::new();
+    let mut end = 0;
     for range in matches {
         parts.push((base, escape(&bytes[end..range.start])));
         parts.push((Color::Match, escape(&bytes[range.clone()])));

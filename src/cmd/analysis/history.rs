@@ -56,7 +56,10 @@ impl HistoryFlags {
         if let Some(first) = self.since_rev.filter(|first| first - 1 > revision) {
             warn(format_args!("revision {first} is in the future; the store is at {revision}"));
         }
-        self.is_by_revision().then(|| Recent {
+        if !self.is_by_revision() {
+            return None;
+        }
+        Some(Recent {
             after: self.since_rev.map_or(1, |first| (first - 1).max(1)),
             limit: self.last.unwrap_or(usize::MAX),
             needs_previous: self.diff || style.as_events,
@@ -121,8 +124,11 @@ impl HistoryFlags {
         let as_events = output.format.is_kubernetes();
         let decodes = self.decode.unwrap_or(!output.hex || self.diff) || self.kubernetes.is_set();
         let format = if as_events { output.format } else { Format::Yaml };
-        let printer = (as_events || decodes).then(|| self.kubernetes.printer(format));
-        let printer = printer.transpose().map_err(|error| error.to_string())?;
+        let printer = if as_events || decodes {
+            Some(self.kubernetes.printer(format).map_err(|error| error.to_string())?)
+        } else {
+            None
+        };
         let is_on_screen = io::stdout().is_terminal();
         // Each of these flags asks for the values themselves.
         let wants_whole = self.decode == Some(true) || self.kubernetes.show_secrets || as_events;
@@ -147,11 +153,12 @@ impl HistoryFlags {
 /// Returns the hint for an exact key that may be meant as a glob or a prefix.
 fn empty_hint(selector: &Selector, is_since_revision: bool) -> Option<String> {
     let keys = selector.exact_keys();
+    if let Some(hint) = keys.iter().find_map(|key| get_hints::glob_hint(key)) {
+        return Some(hint);
+    }
     // It is normal for a key to have no change since a revision.
     let may_be_prefix = keys.iter().any(|key| !is_since_revision || key.ends_with(b"/"));
-    let glob_hint = keys.iter().find_map(|key| get_hints::glob_hint(key));
-    glob_hint
-        .or(may_be_prefix.then(|| "pass --prefix to select every key that starts with it".into()))
+    may_be_prefix.then(|| "pass --prefix to select every key that starts with it".into())
 }
 
 fn can_decode(output: &OutputOptions) -> bool {
@@ -202,15 +209,33 @@ impl HistoryView<'_> {
     /// Says what the list lacks because of a compaction.
     fn compaction_notice(&self) -> Option<String> {
         let revision = self.history.compact_revision;
-        (revision > 0).then(|| {
-            if self.logged.is_some() {
-                format!("changes up to revision {revision} may be missing from the WAL")
-            } else if self.style.is_by_revision {
-                format!("compacted at revision {revision}: only later changes are listed")
-            } else {
-                format!("compacted at revision {revision}: earlier changes are not available")
-            }
+        if revision <= 0 {
+            return None;
+        }
+        Some(if self.logged.is_some() {
+            format!("changes up to revision {revision} may be missing from the WAL")
+        } else if self.style.is_by_revision {
+            format!("compacted at revision {revision}: only later changes are listed")
+        } else {
+            format!("compacted at revision {revision}: earlier changes are not available")
         })
+    }
+
+    /// Says why the list is empty.
+    fn describe_empty(&self) -> &'static str {
+        if self.who.is_some_and(|find| find.unproven().next().is_some()) {
+            "no revision was found"
+        } else if self.style.is_by_revision {
+            "no changes match"
+        } else if self.style.names_keys {
+            "no keys match"
+        } else if self.may_lack_last_writes {
+            "no revision was found"
+        } else if self.history.compact_revision == 0 {
+            "the key was never put"
+        } else {
+            "key not found: it never existed, or its deletion was compacted"
+        }
     }
 
     /// Prints that notice on stderr, for the formats that have no place for it.
@@ -269,8 +294,9 @@ impl Show for HistoryView<'_> {
     }
 
     fn simple(&self, output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
-        if let Some(printer) =
-            self.style.printer.as_ref().filter(|_| self.style.as_events && !self.style.diff)
+        if self.style.as_events
+            && !self.style.diff
+            && let Some(printer) = &self.style.printer
         {
             return self.write_events(printer, out);
         }
@@ -278,22 +304,12 @@ impl Show for HistoryView<'_> {
         if let Some(notice) = self.compaction_notice() {
             writeln!(out, "{notice}")?;
         }
-        match (self.history.len, compacted) {
-            (0, _) if self.who.is_some_and(|find| find.unproven().next().is_some()) => {
-                writeln!(out, "no revision was found")?
+        if self.history.len == 0 {
+            writeln!(out, "{}", self.describe_empty())?;
+            if let Some(hint) = &self.style.empty_hint {
+                out.flush()?;
+                write_hint(hint);
             }
-            (0, _) if self.style.is_by_revision => writeln!(out, "no changes match")?,
-            (0, _) if self.style.names_keys => writeln!(out, "no keys match")?,
-            (0, _) if self.may_lack_last_writes => writeln!(out, "no revision was found")?,
-            (0, 0) => writeln!(out, "the key was never put")?,
-            (0, _) => {
-                writeln!(out, "key not found: it never existed, or its deletion was compacted")?
-            }
-            _ => {}
-        }
-        if let (0, Some(hint)) = (self.history.len, &self.style.empty_hint) {
-            out.flush()?;
-            write_hint(hint);
         }
         let mut previous: Option<KeyValue> = None;
         let mut must_warn = self.style.printer.is_none();
@@ -336,10 +352,8 @@ impl Show for HistoryView<'_> {
             if self.style.is_by_revision {
                 previous = event.prev_kv;
             }
-            match (
-                previous.filter(|old| self.style.diff && old.key == pair.key),
-                self.style.printer.as_ref(),
-            ) {
+            let compared = previous.filter(|old| self.style.diff && old.key == pair.key);
+            match (compared, self.style.printer.as_ref()) {
                 (Some(old), Some(printer)) => {
                     printer.write_diff([&pair.key[..]; 2], [&old.value, &pair.value], out)?
                 }

@@ -253,7 +253,10 @@ impl KubernetesPrinter {
 
     /// Returns the short form of a value, if it has one and this printer shortens values.
     fn shorten(&self, short_form: impl FnOnce() -> Option<String>) -> Option<String> {
-        let short = self.shortens.then(short_form)??;
+        if !self.shortens {
+            return None;
+        }
+        let short = short_form()?;
         self.has_shortened.store(true, Relaxed);
         Some(short)
     }

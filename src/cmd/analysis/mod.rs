@@ -29,7 +29,7 @@ pub(crate) use args::{QueryArgs, check_revision, load_decoder, parse_delimiter};
 pub(crate) use browse::BrowseFlags;
 pub(crate) use change_table::ChangeTable;
 pub(crate) use compress::choose_compression;
-pub(crate) use diff::{Comparison, DiffFlags, warn_if_unmatched};
+pub(crate) use diff::{Comparison, DiffFlags, DiffPrinter, warn_if_unmatched};
 pub(crate) use export::{ExportFlags, unknown_outcome};
 pub(crate) use format::{SummaryFormat, escape};
 pub(crate) use get::{Get, NO_KEY};

@@ -24,5 +24,8 @@ pub(super) fn shorten_text(text: &str, size: usize) -> Option<String> {
     let after_lines = text.match_indices('\n').nth(MAX_LINES - 1).map(|(at, _)| at + 1);
     let after_characters = text.char_indices().nth(MAX_CHARACTERS).map(|(at, _)| at);
     let end = after_lines.into_iter().chain(after_characters).min()?;
-    (end < text.len()).then(|| format!("{}… ({} in all)", &text[..end], humanize(size as u64)))
+    if end >= text.len() {
+        return None;
+    }
+    Some(format!("{}… ({} in all)", &text[..end], humanize(size as u64)))
 }

@@ -118,21 +118,29 @@ pub(crate) fn write_churn(
 ) -> io::Result<()> {
     let Writes { puts, deletes, bytes } = churn.total;
     writeln!(out, "Puts:     {puts} ({})\nDeletes:  {deletes}", humanize(bytes))?;
-    let row = |name: &[u8], writes: Writes| {
-        let counts =
-            [Cell::Count(writes.puts), Cell::Count(writes.deletes), Cell::Bytes(writes.bytes)];
-        let rates = seconds.into_iter().flat_map(|seconds| {
-            let writes_per_second = format!("{:.1}", writes.count() as f64 / seconds);
-            [Cell::Text(writes_per_second), Cell::Bytes((writes.bytes as f64 / seconds) as u64)]
-        });
-        [Cell::name(name)].into_iter().chain(counts).chain(rates).collect::<Vec<_>>()
-    };
+    let row = |name: &[u8], writes: Writes| churn_row(name, writes, seconds);
     let table = |by, rows| {
         let mut headings = vec![by, "puts", "deletes", "bytes"];
-        headings.extend(seconds.into_iter().flat_map(|_| ["writes/s", "bytes/s"]));
+        if seconds.is_some() {
+            headings.extend(["writes/s", "bytes/s"]);
+        }
         Table { title: format!("Writes by {by}"), headings, rows }
     };
     let groups = churn.groups.iter().map(|group| row(&group.name, group.totals));
     table(churn.by, groups.collect()).out_of(churn.group_count).write(out)?;
     table("key", churn.keys.iter().map(|key| row(&key.key, key.writes)).collect()).write(out)
+}
+
+fn churn_row(name: &[u8], writes: Writes, seconds: Option<f64>) -> Vec<Cell> {
+    let mut row = vec![
+        Cell::name(name),
+        Cell::Count(writes.puts),
+        Cell::Count(writes.deletes),
+        Cell::Bytes(writes.bytes),
+    ];
+    if let Some(seconds) = seconds {
+        row.push(Cell::Text(format!("{:.1}", writes.count() as f64 / seconds)));
+        row.push(Cell::Bytes((writes.bytes as f64 / seconds) as u64));
+    }
+    row
 }

@@ -151,11 +151,13 @@ pub(super) fn write_unproven_text(
         who.write_sender(out)?;
         who.write_client(out)?;
         let Some(PutRequest { value, ignore_value, .. }) = put else { continue };
-        let text = match value.len() {
-            _ if ignore_value => "(unchanged)".to_owned(),
+        let text = if ignore_value {
+            "(unchanged)".to_owned()
+        } else if (1..=MAX_SHOWN_BYTES).contains(&value.len()) && who.client.is_none() {
+            escape(&value)
+        } else {
             // A Kubernetes object can be a Secret.
-            1..=MAX_SHOWN_BYTES if who.client.is_none() => escape(&value),
-            length => format!("({})", count(length as u64, "byte")),
+            format!("({})", count(value.len() as u64, "byte"))
         };
         writeln!(out, "  {:<9}{text}", "value:")?;
     }

@@ -4,12 +4,12 @@ use std::ffi::OsString;
 use std::path::{Path, PathBuf};
 
 use super::source::SourceArgs;
-use crate::cmd::analysis::{Comparison, DiffFlags, SummaryFormat, warn_if_unmatched};
+use crate::cmd::analysis::{Comparison, DiffFlags, DiffPrinter, SummaryFormat, warn_if_unmatched};
 use crate::cmd::offline::{CheckArgs, KeyInput, file_source, resolve};
 use crate::cmd::utl::Context;
 use crate::cmd::{Error, Exit, Progress};
 use crate::inspect::analysis::{Rows, Side, diff};
-use crate::keys::analysis::{Fetch, NO_PROGRESS, Source, Unmatched};
+use crate::keys::analysis::{Fetch, NO_PROGRESS, Selector, Source, Unmatched};
 
 #[derive(Debug, clap::Args)]
 pub(in crate::cmd::utl) struct DiffArgs {
@@ -41,40 +41,7 @@ fn compare(args: &DiffArgs, context: &mut Context) -> Result<Exit, Error> {
     let printer = flags.printer(selector.root(), format).map_err(Error::new)?;
     let [rev_a, rev_b] = flags.revisions();
     let show = |a: &Rows<'_>, b: &Rows<'_>, context: &mut Context| {
-        let revisions = [resolve(a, rev_a)?, resolve(b, rev_b)?];
-        let sides =
-            [Side { rows: a, revision: revisions[0] }, Side { rows: b, revision: revisions[1] }];
-        let progress = Progress::start(context.mode, "comparing");
-        let update = |done, total| progress.update(done, total);
-        // The printer leaves out the leased keys, so it needs the list to count the others.
-        let lists = !flags.summary || flags.skips_changes();
-        let diff = diff(sides, &selector, flags.strict, lists, &update)?;
-        let mut unmatched = Unmatched::new(&selector);
-        diff.changes.iter().for_each(|(key, _)| unmatched.observe(key));
-        for Side { rows, revision } in sides {
-            if !unmatched.terms().is_empty() {
-                for pair in
-                    file_source(rows, revision)?.scan(&selector, Fetch::Keys, NO_PROGRESS)?
-                {
-                    unmatched.observe(&pair?.key);
-                }
-            }
-        }
-        drop(progress);
-        let changes = Box::new(diff.changes.iter().map(|(_, change)| {
-            let old = change.a.map(|id| a.pair(id));
-            let new = change.b.map(|id| b.pair(id));
-            Ok([old.transpose()?, new.transpose()?])
-        }));
-        let found = Comparison {
-            revisions,
-            changes,
-            totals: (!flags.skips_changes()).then_some(diff.totals),
-            divergence: diff.divergence,
-        };
-        let exit = printer.write(found, format, &mut context.out)?;
-        warn_if_unmatched(&unmatched);
-        Ok(exit)
+        compare_databases(a, b, flags, &selector, &printer, format, context)
     };
     let is_member = |file: &Path| files.len() == 1 || file.is_dir();
     let has_one_member = files.iter().filter(|file| is_member(Path::new(file))).count() == 1;
@@ -105,4 +72,48 @@ fn compare(args: &DiffArgs, context: &mut Context) -> Result<Exit, Error> {
             })
         }),
     }
+}
+
+fn compare_databases(
+    a: &Rows<'_>,
+    b: &Rows<'_>,
+    flags: &DiffFlags,
+    selector: &Selector,
+    printer: &DiffPrinter<'_>,
+    format: SummaryFormat,
+    context: &mut Context,
+) -> Result<Exit, Error> {
+    let [rev_a, rev_b] = flags.revisions();
+    let revisions = [resolve(a, rev_a)?, resolve(b, rev_b)?];
+    let sides =
+        [Side { rows: a, revision: revisions[0] }, Side { rows: b, revision: revisions[1] }];
+    let progress = Progress::start(context.mode, "comparing");
+    let update = |done, total| progress.update(done, total);
+    // The printer leaves out the leased keys, so it needs the list to count the others.
+    let lists = !flags.summary || flags.skips_changes();
+    let diff = diff(sides, selector, flags.strict, lists, &update)?;
+    let mut unmatched = Unmatched::new(selector);
+    diff.changes.iter().for_each(|(key, _)| unmatched.observe(key));
+    for Side { rows, revision } in sides {
+        if !unmatched.terms().is_empty() {
+            for pair in file_source(rows, revision)?.scan(selector, Fetch::Keys, NO_PROGRESS)? {
+                unmatched.observe(&pair?.key);
+            }
+        }
+    }
+    drop(progress);
+    let changes = Box::new(diff.changes.iter().map(|(_, change)| {
+        let old = change.a.map(|id| a.pair(id));
+        let new = change.b.map(|id| b.pair(id));
+        Ok([old.transpose()?, new.transpose()?])
+    }));
+    let found = Comparison {
+        revisions,
+        changes,
+        totals: (!flags.skips_changes()).then_some(diff.totals),
+        divergence: diff.divergence,
+    };
+    let exit = printer.write(found, format, &mut context.out)?;
+    warn_if_unmatched(&unmatched);
+    Ok(exit)
 }
