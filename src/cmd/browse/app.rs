@@ -271,7 +271,8 @@ impl App {
         self.descend();
         let reached = self.target.take_if(|target| self.tree.reveal(target).is_none());
         let keys = &mut self.keys;
-        let (selected, offset) = (keys.selected().cloned(), keys.cursor.saturating_sub(keys.top));
+        let selected = keys.selected().cloned();
+        let offset = keys.cursor.saturating_sub(keys.top);
         keys.rows = self.tree.rows();
         if let Some(target) = reached {
             keys.seek(&target, 0);
@@ -389,9 +390,13 @@ impl App {
         let more = below
             .find(|row| row.kind == RowKind::More)
             .or_else(|| above.find(|row| row.kind == RowKind::More && is_short(row.parent())));
-        let preview = || {
-            self.keys.selected().filter(|row| row.kind == RowKind::Directory && is_short(&row.path))
-        };
-        self.tree.next_listing(more.map(Row::parent).or_else(|| Some(&preview()?.path[..]))?)
+        if let Some(row) = more {
+            return self.tree.next_listing(row.parent());
+        }
+        let selected = self.keys.selected()?;
+        if selected.kind != RowKind::Directory || !is_short(&selected.path) {
+            return None;
+        }
+        self.tree.next_listing(&selected.path)
     }
 }

@@ -92,7 +92,7 @@ impl Renderer {
             out.push(Tone::Warning, "This key was deleted. Press 2 for its history.");
             return Ok(());
         };
-        let ttl = (pair.lease != 0).then(|| store.remaining_ttl(pair.lease)).flatten();
+        let ttl = if pair.lease == 0 { None } else { store.remaining_ttl(pair.lease) };
         out.is_timed = ttl.is_some();
         let left = ttl.map(|seconds| {
             let time = Duration::from_secs(seconds.unsigned_abs());
@@ -131,7 +131,8 @@ impl Renderer {
         let oldest = history.len.saturating_sub(MAX_REVISIONS);
         for index in (oldest..history.len).rev() {
             let event = (history.event)(index)?;
-            let (kind, pair) = (event.r#type(), event.kv.unwrap_or_default());
+            let kind = event.r#type();
+            let pair = event.kv.unwrap_or_default();
             if kind == EventType::Delete {
                 out.push(Tone::Heading, &format!("rev {} · deleted\n\n", pair.mod_revision));
                 continue;

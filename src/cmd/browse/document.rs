@@ -40,10 +40,12 @@ pub(super) struct Document {
 pub(super) fn sanitize(text: &str) -> String {
     let mut safe = String::with_capacity(text.len());
     for character in text.chars() {
-        match character {
-            '\t' => safe.push_str("    "),
-            _ if printable(character) => safe.push(character),
-            _ => safe.extend(character.escape_default()),
+        if character == '\t' {
+            safe.push_str("    ");
+        } else if printable(character) {
+            safe.push(character);
+        } else {
+            safe.extend(character.escape_default());
         }
     }
     safe
@@ -142,7 +144,8 @@ fn fitting(text: &str, width: usize) -> usize {
     if text.as_bytes()[..text.len().min(width + 1)].is_ascii() {
         return text.len().min(width);
     }
-    let (mut bytes, mut columns) = (0, 0);
+    let mut bytes = 0;
+    let mut columns = 0;
     for grapheme in Span::raw(text).styled_graphemes(Style::new()) {
         columns += grapheme.symbol.width();
         if columns > width && bytes > 0 {

@@ -64,11 +64,15 @@ fn warning(app: &App) -> Option<String> {
     if let Status::Stale(reason) = &app.status {
         return Some(format!("Out of date; {}", reason.replace('\n', " ")));
     }
-    app.notice.clone().or_else(|| match app.results.as_ref()?.outcome.as_ref()? {
-        Ok(summary) => (!summary.gaps.is_empty()).then(|| summary.gaps.join(". ")),
+    if let Some(notice) = &app.notice {
+        return Some(notice.clone());
+    }
+    match app.results.as_ref()?.outcome.as_ref()? {
+        Ok(summary) if summary.gaps.is_empty() => None,
+        Ok(summary) => Some(summary.gaps.join(". ")),
         // The regex crate draws the pattern above the reason, and the bar has only one line.
         Err(error) => error.lines().last().map(str::to_owned),
-    })
+    }
 }
 
 fn draw_header(frame: &mut Frame<'_>, area: Rect, app: &App) {
@@ -85,9 +89,10 @@ fn draw_header(frame: &mut Frame<'_>, area: Rect, app: &App) {
 }
 
 fn pane(focused: bool) -> Block<'static> {
-    match focused {
-        true => Block::bordered().border_type(BorderType::Thick).border_style(Color::Cyan),
-        false => Block::bordered().border_type(BorderType::Rounded),
+    if focused {
+        Block::bordered().border_type(BorderType::Thick).border_style(Color::Cyan)
+    } else {
+        Block::bordered().border_type(BorderType::Rounded)
     }
 }
 
@@ -284,13 +289,16 @@ fn draw_footer(frame: &mut Frame<'_>, area: Rect, app: &App) {
         frame.set_cursor_position((line.width() as u16 - 1, area.y));
         return frame.render_widget(line, area);
     }
-    let hints: &[_] = match app.results.as_ref().map(|results| &results.job.query) {
-        _ if app.detail_focused => {
-            &[("Esc", "back"), ("/", "find"), ("x", "unmask"), ("y", "copy key")]
+    let hints: &[_] = if app.detail_focused {
+        &[("Esc", "back"), ("/", "find"), ("x", "unmask"), ("y", "copy key")]
+    } else {
+        match app.results.as_ref().map(|results| &results.job.query) {
+            Some(Query::Search(_)) => {
+                &[("Esc", "back"), ("o", "show in tree"), ("r", "search again")]
+            }
+            Some(_) => &[("Esc", "back"), ("Enter", "open"), ("r", "reload")],
+            None => &[("Enter", "open"), ("/", "search"), (":", "go to"), ("d", "deleted")],
         }
-        Some(Query::Search(_)) => &[("Esc", "back"), ("o", "show in tree"), ("r", "search again")],
-        Some(_) => &[("Esc", "back"), ("Enter", "open"), ("r", "reload")],
-        None => &[("Enter", "open"), ("/", "search"), (":", "go to"), ("d", "deleted")],
     };
     let hints = hints.iter().chain(&[("z", "zoom"), ("?", "help"), ("q", "quit")]);
     let spans = hints

@@ -52,7 +52,8 @@ fn is_quit(command: &str) -> bool {
 impl App {
     pub(super) fn press(&mut self, key: KeyEvent) -> Option<Action> {
         self.refresh();
-        (self.notice, self.descending) = (None, None);
+        self.notice = None;
+        self.descending = None;
         let page = self.height as isize;
         if key.modifiers.contains(KeyModifiers::CONTROL) {
             match (key.code, &mut self.prompt) {
@@ -73,13 +74,20 @@ impl App {
         if key.modifiers.contains(KeyModifiers::ALT) {
             self.press(Esc.into());
         }
+        if key.code == Enter && matches!(&self.prompt, Some((Prompt::GoTo, text)) if is_quit(text))
+        {
+            return Some(Action::Quit);
+        }
+        if self.prompt.is_some() {
+            self.edit(key.code);
+            return None;
+        }
+        if self.help {
+            self.help = false;
+            return None;
+        }
         let selected = self.list().selected().cloned();
         match key.code {
-            Enter if matches!(&self.prompt, Some((Prompt::GoTo, text)) if is_quit(text)) => {
-                return Some(Action::Quit);
-            }
-            code if self.prompt.is_some() => self.edit(code),
-            _ if self.help => self.help = false,
             Char('q') => return Some(Action::Quit),
             Char('?') => self.help = true,
             Char('j') | Down => self.step(1),
@@ -172,11 +180,13 @@ impl App {
             return;
         }
         let from = match self.detail.found_row {
-            Some(row) => row + usize::from(forward),
+            Some(row) if forward => row + 1,
+            Some(row) => row,
             None => self.detail.scroll,
         };
         let later = rows.partition_point(|row| *row < from);
-        let index = if forward { later } else { later + rows.len() - 1 } % rows.len();
+        let index = if forward { later } else { later + rows.len() - 1 };
+        let index = index % rows.len();
         self.detail.found_row = Some(rows[index]);
         self.detail.scroll = rows[index].saturating_sub(self.height / 2);
         self.notice = Some(format!("Match {} of {}", index + 1, rows.len()));

@@ -161,11 +161,10 @@ fn interact(
                 Action::Redraw => {}
                 Action::Suspend { group } => {
                     drop(screen);
-                    match group {
-                        true => rustix::process::kill_current_process_group(
-                            rustix::process::Signal::TSTP,
-                        )?,
-                        false => raise(Signal::SIGTSTP)?,
+                    if group {
+                        rustix::process::kill_current_process_group(rustix::process::Signal::TSTP)?;
+                    } else {
+                        raise(Signal::SIGTSTP)?;
                     }
                     screen = Screen::enter()?;
                     app.resume();

@@ -106,11 +106,13 @@ impl<'a> Worker<'a> {
                 let _order = self.order.lock().unwrap_or_else(PoisonError::into_inner);
                 // A failed check is repeated after the next tick.
                 while let Ok(mut page) = self.store.list(&listing) {
-                    let Some(next) = page.next.take().filter(|_| page.entries.is_empty()) else {
-                        reply(Reply::Checked(listing.prefix, page));
-                        break;
-                    };
-                    listing.from = next;
+                    match page.next.take() {
+                        Some(next) if page.entries.is_empty() => listing.from = next,
+                        _ => {
+                            reply(Reply::Checked(listing.prefix, page));
+                            break;
+                        }
+                    }
                 }
             }
             Request::Detail(subject) => {
@@ -135,7 +137,8 @@ impl<'a> Worker<'a> {
         let selector = self.store.selector();
         let progress =
             |done: u64, total: u64| job.percent.store(done * 100 / total.max(1), Relaxed);
-        let (mut gaps, mut found) = (Vec::new(), 0);
+        let mut gaps = Vec::new();
+        let mut found = 0;
         // Returns whether to continue.
         let mut emit = |key: &[u8]| {
             found += 1;
