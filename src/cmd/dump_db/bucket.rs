@@ -126,23 +126,24 @@ pub(super) fn get(job: &Job, args: &GetArgs, out: &mut dyn Write) -> Result<(), 
 
 /// Decodes hexadecimal. Errors use Go's text.
 fn unhex(text: &[u8]) -> Result<Vec<u8>, String> {
-    let digit = |byte: u8| {
-        char::from(byte).to_digit(16).and_then(|digit| u8::try_from(digit).ok()).ok_or_else(|| {
-            format!("encoding/hex: invalid byte: U+{byte:04X} '{}'", char::from(byte))
-        })
-    };
     let (pairs, rest) = text.as_chunks::<2>();
     let bytes = pairs
         .iter()
-        .map(|[high, low]| Ok(digit(*high)? << 4 | digit(*low)?))
+        .map(|[high, low]| Ok(hex_digit(*high)? << 4 | hex_digit(*low)?))
         .collect::<Result<Vec<u8>, String>>()?;
     match rest {
         [] => Ok(bytes),
         [odd, ..] => {
-            digit(*odd)?;
+            hex_digit(*odd)?;
             Err("encoding/hex: odd length hex string".to_owned())
         }
     }
+}
+
+fn hex_digit(byte: u8) -> Result<u8, String> {
+    let character = char::from(byte);
+    let digit = character.to_digit(16).and_then(|digit| u8::try_from(digit).ok());
+    digit.ok_or_else(|| format!("encoding/hex: invalid byte: U+{byte:04X} '{character}'"))
 }
 
 /// Shows the page size. JSON output also has both meta pages.

@@ -80,9 +80,11 @@ pub(super) fn report(
             .with_compat_text(upstream_message(command, &fail)),
     };
     let mode = name.mode();
+    if error.is_silent() {
+        return error.exit(mode);
+    }
     let text = error.render(mode);
     write_stderr(&match name {
-        _ if error.is_silent() => String::new(),
         Name::Native if is_usage => {
             parser::usage_error::<DumpDb>(word, &text, mode, &NATIVE).stderr
         }
@@ -98,12 +100,13 @@ pub(super) fn report(
 
 /// Returns the next step to suggest in native mode.
 fn hint(command: &Command, fail: &DumpError, input: Option<&Input>) -> Option<String> {
+    // A wrong page ID from the user is not damage.
+    let takes_page_id =
+        matches!(command, Command::Dump(_) | Command::Page(_) | Command::PageItem(_));
     match fail {
         DumpError::WithHint { hint, .. } => Some(hint.clone()),
         DumpError::Open(OpenError::Bolt(_)) => input.map(damage_hint),
-        // A wrong page ID from the user is not damage.
-        _ if matches!(command, Command::Dump(_) | Command::Page(_) | Command::PageItem(_)) => None,
-        DumpError::Bolt(_) | DumpError::Found(_) => input.map(damage_hint),
+        DumpError::Bolt(_) | DumpError::Found(_) if !takes_page_id => input.map(damage_hint),
         _ => None,
     }
 }

@@ -42,8 +42,10 @@ impl DecodeArgs {
     }
 
     fn load(&self) -> Result<Option<KubernetesPrinter>, String> {
-        let printer = self.k8s.then(|| self.options.printer(Format::Json));
-        printer.transpose().map_err(|error| error.to_string())
+        if !self.k8s {
+            return Ok(None);
+        }
+        self.options.printer(Format::Json).map(Some).map_err(|error| error.to_string())
     }
 }
 

@@ -44,7 +44,8 @@ fn explain_absence(job: &Job, key: &[u8], found: &KeyRows, applied: u64) -> Dump
         && let Some(entry) = find_put_after(input.path(), key, applied)
     {
         let [key, name] = [OsStr::from_bytes(key), input.name().as_ref()].map(Path::new);
-        let (key, name) = (quote_path(key), quote_path(name));
+        let key = quote_path(key);
+        let name = quote_path(name);
         return DumpError::WithHint {
             text: format!("{absent}; WAL entry {entry} puts it, and the database lacks that entry"),
             hint: format!("read it with `ekutl get {key} {name}`"),
@@ -68,28 +69,30 @@ fn write_text(key: &[u8], found: &KeyRows, out: &mut dyn Write) -> io::Result<()
     let title = format!("{}: {rows} in {}", quoted(key), count(generations(found), "generation"));
     fit::hanging(out, "", &title, width)?;
     writeln!(out)?;
-    let cells = |row: &KeyRow| {
-        let path = Vec::from_iter(row.path.iter().map(ToString::to_string)).join(" > ");
-        vec![
-            row.generation.to_string(),
-            format::revision(row.key),
-            if row.key.tombstone {
-                Color::Failure.paint("tombstone").to_string()
-            } else {
-                row.version.to_string()
-            },
-            if found.is_inline { format!("inline in {path}") } else { path },
-            row.element.to_string(),
-            row.offset.to_string(),
-        ]
-    };
     let headings = ["generation", "revision", "version", "pages", "item", "offset"];
-    table::borderless(out, &headings, &Vec::from_iter(found.rows.iter().map(cells)))?;
+    let rows = Vec::from_iter(found.rows.iter().map(|row| cells(row, found.is_inline)));
+    table::borderless(out, &headings, &rows)?;
     let Some(revision) = found.compact_revision else { return Ok(()) };
     let verb = if found.is_compacted() == Some(true) { "has" } else { "may have" };
     writeln!(out)?;
     let text = format!("Compaction up to revision {revision} {verb} removed earlier rows.");
     fit::hanging(out, "", &text, width)
+}
+
+fn cells(row: &KeyRow, is_inline: bool) -> Vec<String> {
+    let path = Vec::from_iter(row.path.iter().map(ToString::to_string)).join(" > ");
+    vec![
+        row.generation.to_string(),
+        format::revision(row.key),
+        if row.key.tombstone {
+            Color::Failure.paint("tombstone").to_string()
+        } else {
+            row.version.to_string()
+        },
+        if is_inline { format!("inline in {path}") } else { path },
+        row.element.to_string(),
+        row.offset.to_string(),
+    ]
 }
 
 fn write_json(found: &KeyRows, out: &mut dyn Write) -> io::Result<()> {

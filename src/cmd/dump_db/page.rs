@@ -73,7 +73,8 @@ pub(super) fn list(job: &Job, out: &mut dyn Write) -> Result<(), DumpError> {
             Ok(())
         })?;
         out.write_all(&text)?;
-        let (listed, expected) = (db.tx().pages_at_most(), db.tx().meta().hwm.0);
+        let listed = db.tx().pages_at_most();
+        let expected = db.tx().meta().hwm.0;
         if job.is_native() && listed < expected {
             let file = job.path.display();
             let text = format!("{file}: the file ends after {listed} of its {expected} pages");
@@ -118,7 +119,8 @@ fn with_location(job: &Job, reader: &Reader<'_>, id: Pgid, fail: DumpError) -> D
 /// Like [`with_location`], for a page that the user named. It may have no header and be sound.
 fn explain_page(job: &Job, tx: &Tx<'_>, id: Pgid, fail: DumpError) -> DumpError {
     let lacks_header = job.is_native() && matches!(fail, DumpError::Page(PageError::Id { .. }));
-    let what = match lacks_header.then(|| MissingHeader::explain(tx, id)).flatten() {
+    let explanation = if lacks_header { MissingHeader::explain(tx, id) } else { None };
+    let what = match explanation {
         Some(MissingHeader::Overflow(owner)) => format!("is an overflow page of page {owner}"),
         Some(MissingHeader::Free) => "is free".to_owned(),
         None => return with_location(job, tx.reader(), id, fail),
@@ -174,9 +176,10 @@ pub(super) fn show(job: &Job, args: &PageArgs, out: &mut dyn Write) -> Result<()
                         reached = Some(reachable(&db.tx()).map_err(OpenError::from)?);
                     }
                     let free = headless && reached.as_ref().is_some_and(|tree| !tree.contains(id));
-                    let fail = job.display(match args.all {
-                        true => with_location(job, reader, id, fail),
-                        false => explain_page(job, &db.tx(), id, fail),
+                    let fail = job.display(if args.all {
+                        with_location(job, reader, id, fail)
+                    } else {
+                        explain_page(job, &db.tx(), id, fail)
                     });
                     match form {
                         Form::Text if free => {
@@ -295,7 +298,9 @@ fn page_text(
             write!(text, "Item Count: {}\n\n", header.count)?;
             for index in 0..page.count() {
                 let element = page.leaf(index).map_err(&wrong)?;
-                if let Some(decoder) = decoder.filter(|_| bucket.is_some() && !element.is_bucket())
+                if let Some(decoder) = decoder
+                    && bucket.is_some()
+                    && !element.is_bucket()
                 {
                     decoder.text(&page, index, text)?;
                     continue;
@@ -310,7 +315,9 @@ fn page_text(
                     format.write(text, element.value, terminal);
                 }
                 text.push(b'\n');
-                if let Some(decoder) = decoder.filter(|_| element.is_bucket()) {
+                if let Some(decoder) = decoder
+                    && element.is_bucket()
+                {
                     decoder.text(&page, index, text)?;
                 }
             }

@@ -93,7 +93,8 @@ impl<'a, 'i> PageDecoder<'a, 'i> {
         index: usize,
         item: &mut Object<'_>,
     ) -> Result<(), DumpError> {
-        let (encoding, mut separator) = (item.encoding(), "");
+        let encoding = item.encoding();
+        let mut separator = "";
         let out = item.member("rows")?;
         out.write_all(b"[")?;
         self.each_row(page, index, |bucket, row, place| {

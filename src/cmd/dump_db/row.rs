@@ -51,15 +51,16 @@ impl Undecoded {
     pub(super) fn end(self) -> Option<String> {
         let (count, errors) =
             self.0.into_inner().unwrap_or_else(std::sync::PoisonError::into_inner);
+        if count == 0 {
+            return None;
+        }
         let more = count.saturating_sub(errors.len() as u64);
         let more = if more > 0 { format!("\nand {more} more") } else { String::new() };
         let rows = if count == 1 { "row is" } else { "rows are" };
-        (count > 0).then(|| {
-            format!(
-                "{count} {rows} invalid for this bucket and shown raw:\n{}{more}",
-                errors.join("\n")
-            )
-        })
+        Some(format!(
+            "{count} {rows} invalid for this bucket and shown raw:\n{}{more}",
+            errors.join("\n")
+        ))
     }
 }
 
@@ -86,7 +87,8 @@ pub(super) fn iterate(job: &Job, args: &IterateArgs, out: &mut dyn Write) -> Res
                 printer.as_ref().and_then(|printer| kubernetes::split_row(printer, row.value));
             let row = &Row { value: split.as_ref().map_or(row.value, |(rest, _)| rest), ..*row };
             let decodes = args.decode || printer.is_some();
-            let record = decodes.then(|| undecoded.decode(name, row, || rows.place(row))).flatten();
+            let record =
+                if decodes { undecoded.decode(name, row, || rows.place(row)) } else { None };
             match job.form {
                 Form::Text => record::text(text, row, record),
                 Form::Json => {
@@ -179,7 +181,9 @@ impl ScanClassifier {
             }
             Scanned::NoPage { page, error } => (error.placed(reader, page).to_string(), true),
         };
-        self.failed += u64::from(damage);
+        if damage {
+            self.failed += 1;
+        }
         Some(text)
     }
 }

@@ -148,7 +148,10 @@ impl View<'_> {
 
 /// Returns the row that stands for children that are not drawn.
 fn omission(lead: &str, children: usize) -> Option<Vec<String>> {
-    (children > 0).then(|| vec![Color::Faint.paint(format!("{lead}({children} more)")).to_string()])
+    if children == 0 {
+        return None;
+    }
+    Some(vec![Color::Faint.paint(format!("{lead}({children} more)")).to_string()])
 }
 
 fn usage_cells(usage: &PageUsage) -> Vec<String> {
