@@ -49,7 +49,9 @@ pub(super) fn dump(
     Notes { mode: Mode::Native, paths, out, errors }.segments(&log.ignored)?;
     let mut verdict = log.verdict();
     // Compatibility mode judges only the records.
-    verdict.end.take_if(|_| mode == Mode::Compat);
+    if mode == Mode::Compat {
+        verdict.end = None;
+    }
     let types = entry_types(options, mode, errors)?;
     let mut all = All {
         log: &log,
@@ -130,7 +132,9 @@ impl All<'_> {
                 && self.is_selected(&entry)
             {
                 selected += 1;
-                table.iter_mut().for_each(|table| table.measure(&entry));
+                if let Some(table) = &mut table {
+                    table.measure(&entry);
+                }
             }
             Ok(())
         });

@@ -197,9 +197,12 @@ impl Options {
 
     /// Calls `write` with the entry, in which any secrets are masked.
     pub(super) fn with_masked(&self, entry: &Entry<'_>, write: impl FnOnce(&Entry<'_>)) {
-        match self.masks_secrets.then(|| mask_request(entry.data())).flatten() {
-            Some(masked) => write(&Entry { data: Some(&masked), ..*entry }),
-            None => write(entry),
+        if self.masks_secrets
+            && let Some(masked) = mask_request(entry.data())
+        {
+            write(&Entry { data: Some(&masked), ..*entry });
+        } else {
+            write(entry);
         }
     }
 
@@ -220,8 +223,11 @@ impl Options {
         let last = self.end_index.map(|end| end.saturating_sub(1));
         let to = [self.to, last].into_iter().flatten().min();
         // An end of 0 selects nothing, because indexes start at 1.
-        let indexes = (self.from.is_some() || to.is_some())
-            .then(|| self.from.unwrap_or(1)..=to.unwrap_or(u64::MAX));
+        let indexes = if self.from.is_some() || to.is_some() {
+            Some(self.from.unwrap_or(1)..=to.unwrap_or(u64::MAX))
+        } else {
+            None
+        };
         let keys = match (&self.key, &self.prefix) {
             (Some(key), _) => Some(KeyFilter::key(key.as_bytes())),
             (None, Some(prefix)) => Some(KeyFilter::prefix(prefix.as_bytes())),
@@ -356,13 +362,7 @@ fn describe_problem(message: &clap::Error) -> String {
         Some(ContextValue::Strings(texts)) => texts.join(", "),
         _ => String::new(),
     };
-    // Reduce `--start-index <INDEX>` to the flag name.
-    let flags = |kind| {
-        let names = text(kind);
-        let bare = |word: &str| word.split(['=', '[', ',']).next().unwrap_or_default().to_owned();
-        let names = names.split(' ').filter(|word| word.starts_with('-')).map(bare);
-        names.collect::<Vec<_>>().join(", ")
-    };
+    let flags = |kind| flag_names(&text(kind));
     let given = text(ContextKind::InvalidArg);
     let value = text(ContextKind::InvalidValue);
     match message.kind() {
@@ -386,9 +386,10 @@ fn describe_problem(message: &clap::Error) -> String {
         ErrorKind::ArgumentConflict => {
             let one = flags(ContextKind::InvalidArg);
             let other = flags(ContextKind::PriorArg);
-            match one == other {
-                true => format!("{one} is given more than once"),
-                false => format!("{one} cannot be used with {other}"),
+            if one == other {
+                format!("{one} is given more than once")
+            } else {
+                format!("{one} cannot be used with {other}")
             }
         }
         _ => {
@@ -397,6 +398,13 @@ fn describe_problem(message: &clap::Error) -> String {
             line.strip_prefix("error: ").unwrap_or(line).to_owned()
         }
     }
+}
+
+/// Reduces `--start-index <INDEX>` to the flag name, for each flag in `usage`.
+fn flag_names(usage: &str) -> String {
+    let flags = usage.split(' ').filter(|word| word.starts_with('-'));
+    let names = flags.map(|flag| flag.split(['=', '[', ',']).next().unwrap_or_default());
+    names.collect::<Vec<_>>().join(", ")
 }
 
 /// Returns whether a flag is set that does not apply to a raw dump.
@@ -554,9 +562,13 @@ fn set(options: &mut Options, flag: &str, value: &OsStr) -> Result<(), &'static 
         "to" => options.to = Some(number()?),
         "key" => options.key = Some(value.to_owned()),
         "prefix" => options.prefix = Some(value.to_owned()),
-        _ if value == "simple" => options.format = Format::Simple,
-        _ if value == "json" => options.format = Format::Json,
-        _ => return Err("parse error"),
+        _ => {
+            options.format = match value.as_bytes() {
+                b"simple" => Format::Simple,
+                b"json" => Format::Json,
+                _ => return Err("parse error"),
+            };
+        }
     }
     Ok(())
 }

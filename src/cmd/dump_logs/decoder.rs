@@ -37,24 +37,13 @@ impl Decoder {
     pub(super) fn start(command: &OsStr) -> Result<Self, DumpError> {
         let mut words = command.as_bytes().split(|&byte| byte == b' ').map(OsStr::from_bytes);
         let program = words.next().unwrap_or_default();
-        let shown = program.display().to_string();
         let child = Command::new(program)
             .args(words)
             .stdin(Stdio::piped())
             .stdout(Stdio::piped())
             .stderr(Stdio::piped())
             .spawn();
-        let failed = |error: &std::io::Error| DumpError::Decoder {
-            compat: match (error.kind(), shown.contains('/')) {
-                _ if program.is_empty() => "exec: no command".to_owned(),
-                (std::io::ErrorKind::NotFound, false) => {
-                    let program = go::flags::quoted(program.as_bytes());
-                    format!("exec: {program}: executable file not found in $PATH")
-                }
-                _ => format!("fork/exec {shown}: {}", go_error(error)),
-            },
-            native: format!("stream decoder {shown}: {error}"),
-        };
+        let failed = |error: &std::io::Error| start_error(program, error);
         let mut child = child.map_err(|error| failed(&error))?;
         let stdin = child.stdin.take();
         let stdout = child.stdout.take();
@@ -75,7 +64,7 @@ impl Decoder {
             }
         };
         let stdout = BufReader::new(stdout);
-        Ok(Self { child, lines, stdout, stderr, name: shown })
+        Ok(Self { child, lines, stdout, stderr, name: program.display().to_string() })
     }
 
     /// Prints each entry that `shape` selects, and returns their number. Returns `None` if the
@@ -180,6 +169,19 @@ impl Decoder {
         }
         Ok(())
     }
+}
+
+fn start_error(program: &OsStr, error: &std::io::Error) -> DumpError {
+    let shown = program.display().to_string();
+    let compat = if program.is_empty() {
+        "exec: no command".to_owned()
+    } else if error.kind() == std::io::ErrorKind::NotFound && !shown.contains('/') {
+        let program = go::flags::quoted(program.as_bytes());
+        format!("exec: {program}: executable file not found in $PATH")
+    } else {
+        format!("fork/exec {shown}: {}", go_error(error))
+    };
+    DumpError::Decoder { compat, native: format!("stream decoder {shown}: {error}") }
 }
 
 /// Writes lines to the child until the channel or the pipe closes.

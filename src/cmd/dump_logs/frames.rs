@@ -106,7 +106,8 @@ impl Printer<'_> {
         is_torn: bool,
         out: &mut dyn Write,
     ) -> io::Result<()> {
-        let (offset, bytes) = (at.offset, self.log.file_length(at).saturating_sub(at.offset));
+        let offset = at.offset;
+        let bytes = self.log.file_length(at).saturating_sub(at.offset);
         let (name, text) = match rest {
             Remainder::Nothing => ("nothing", "end of the file"),
             Remainder::Zeros if is_torn => ("torn", "a torn write that ends in zeros"),
@@ -115,19 +116,22 @@ impl Printer<'_> {
             Remainder::Broken if is_torn => ("torn", "a torn write"),
             Remainder::Broken => ("damage", "damage"),
         };
-        match bytes {
-            _ if self.is_json => writeln!(
+        if self.is_json {
+            return writeln!(
                 out,
                 r#"{{"type":"end","segment":{},"offset":{offset},"follows":"{name}","length_bytes":{bytes}}}"#,
                 self.segment
-            ),
+            );
+        }
+        match bytes {
             0 => writeln!(out, "{offset:8}  {text}\n"),
             _ => writeln!(out, "{offset:8}  {text} ({})\n", count(bytes, "byte")),
         }
     }
 
     fn verdict(&self, health: Health, out: &mut dyn Write) -> io::Result<()> {
-        let (frames, segments) = (self.frames, self.segments);
+        let frames = self.frames;
+        let segments = self.segments;
         let (name, color, text) = match health {
             Health::Sound => ("sound", Color::Success, "no damage found"),
             Health::Torn => ("torn", Color::Warning, "the last write is torn"),
@@ -140,7 +144,8 @@ impl Printer<'_> {
                 r#"{{"type":"summary","frames":{frames},"segments":{segments},"verdict":"{name}"}}"#
             );
         }
-        let (frames, segments) = (count(frames, "frame"), count(segments, "segment"));
+        let frames = count(frames, "frame");
+        let segments = count(segments, "segment");
         writeln!(out, "{frames} in {segments}: {}", color.paint(text))
     }
 }

@@ -166,7 +166,10 @@ fn head(out: &mut Vec<u8>, kind: &str, segment: &str, offset: Option<u64>) {
 
 fn body(out: &mut Vec<u8>, encoding: Encoding, shape: Option<Shape>, entry: &Entry<'_>) {
     let data = entry.data();
-    let change = matches!(shape, Some(Shape::ConfigChange)).then(|| ConfChange::decode(data));
+    let change = match shape {
+        Some(Shape::ConfigChange) => Some(ConfChange::decode(data)),
+        _ => None,
+    };
     match (shape, change) {
         (Some(Shape::Request), _) if data.is_empty() => {
             out.extend_from_slice(br#","request":null"#)

@@ -41,7 +41,10 @@ fn split_entry(printer: &KubernetesPrinter, entry: &Entry<'_>) -> Option<(Vec<u8
     if let Some(txn) = &mut request.txn {
         for_each_put(txn, &mut take);
     }
-    (!objects.is_empty()).then(|| (request.encode_to_vec(), objects.into()))
+    if objects.is_empty() {
+        return None;
+    }
+    Some((request.encode_to_vec(), objects.into()))
 }
 
 /// The decoder limits how deeply transactions nest.

@@ -38,7 +38,8 @@ impl Paths {
     }
 
     pub(super) fn source(&self, options: &Options) -> Source<'_> {
-        let (wal, snap) = (&self.wal, self.snap.as_deref());
+        let wal = &self.wal;
+        let snap = self.snap.as_deref();
         Source { wal, is_segment: self.is_segment, snap, no_mmap: options.no_mmap }
     }
 

@@ -45,10 +45,13 @@ pub(super) fn dump(
     let log = Arc::new(log);
     // The check is a second pass, so it runs beside the listing. The thread is not scoped, because
     // a closed pipe must end the program at once.
-    let check = (mode == Mode::Native).then(|| {
-        let log = Arc::clone(&log);
-        thread::spawn(move || log.verdict())
-    });
+    let check = match mode {
+        Mode::Native => {
+            let log = Arc::clone(&log);
+            Some(thread::spawn(move || log.verdict()))
+        }
+        Mode::Compat => None,
+    };
     let mut warn = |what: String| -> Result<(), DumpError> {
         let line = match mode {
             Mode::Compat => fatal(&what),
@@ -60,7 +63,7 @@ pub(super) fn dump(
         warn(format!("Warning: Ignoring not .wal file: {}", base(other)))?;
     }
     // etcd-dump-logs ignores `-end-index` in a raw dump.
-    let end_index = options.end_index.filter(|_| mode == Mode::Native);
+    let end_index = if mode == Mode::Native { options.end_index } else { None };
     let from = options.start_index.unwrap_or(0);
     let below = end_index.unwrap_or(u64::MAX);
     let text = match mode {
@@ -109,7 +112,8 @@ pub(super) fn dump(
     if let Err(Some(failure)) = walked {
         return Err(failure);
     }
-    match unopened.filter(|_| reached_the_end) {
+    let unopened = if reached_the_end { unopened } else { None };
+    match unopened {
         // etcd-dump-logs stops at a segment that is a directory, but still succeeds.
         Some(error) if mode == Mode::Compat => {
             out.flush()?;
@@ -169,7 +173,7 @@ impl Raw<'_> {
             out.extend_from_slice(head.as_bytes());
             out.extend_from_slice(b": ");
             let is_masked = self.masks_secrets && record.kind == RecordKind::Entry;
-            let masked = is_masked.then(|| mask_entry(record.data())).flatten();
+            let masked = if is_masked { mask_entry(record.data()) } else { None };
             (self.text)(out, message, masked.as_deref().unwrap_or(record.data()));
             out.push(b'\n');
         }

@@ -77,12 +77,15 @@ pub(super) struct Types(Vec<Filter>);
 impl Types {
     /// Parses the flag. Also returns the names that are not entry types.
     pub(super) fn parse(flag: &[u8], mode: Mode) -> (Self, Vec<&[u8]>) {
-        let (mut filters, mut unknown) = (Vec::new(), Vec::new());
+        if flag.is_empty() {
+            return (Self(Vec::new()), Vec::new());
+        }
+        let mut filters = Vec::new();
+        let mut unknown = Vec::new();
         for word in flag.split(|&byte| byte == b',') {
             let etcd_type = ETCD_TYPES.iter().find(|(name, _)| name.as_bytes() == word);
             let operation = EntryText::OPERATIONS.iter().find(|name| name.as_bytes() == word);
             match (etcd_type, operation) {
-                _ if flag.is_empty() => {}
                 (Some((_, selected)), _) => filters.extend_from_slice(selected),
                 (None, Some(name)) if mode == Mode::Native => filters.push(Filter::Operation(name)),
                 _ => unknown.push(word),
@@ -176,7 +179,8 @@ fn conf_change(out: &mut Vec<u8>, data: &[u8]) {
     match ConfChange::decode(data) {
         Err(_) => out.extend_from_slice(b"conf\t???"),
         Ok(change) => {
-            let (method, id) = (method(change.kind), change.node_id);
+            let method = method(change.kind);
+            let id = change.node_id;
             write!(out, "conf\tmethod={method} id={id:x}").expect("writing to a vector");
         }
     }
@@ -312,7 +316,8 @@ mod tests {
             r#"method=PUT path="/0/version" val="3.4.0""#
         );
         assert_eq!(request("QGET", "/é", "x", &[0]), "method=QGET path=\"/é\"");
-        let (long, a) = ("b".repeat(64), "a".repeat(64));
+        let long = "b".repeat(64);
+        let a = "a".repeat(64);
         assert_eq!(
             request("DELETE", &format!("{a}{long}"), "", &[0]),
             format!("method=DELETE path=\"{a}\"...\"{long}\"")

@@ -82,8 +82,10 @@ fn report_failure(
     errors: &mut dyn Write,
 ) -> Exit {
     let error = Error::from(failure);
+    if error.is_silent() {
+        return error.exit(mode);
+    }
     let message = match mode {
-        _ if error.is_silent() => String::new(),
         Mode::Compat => error.render(mode),
         Mode::Native => format!("ek-dump-logs: {}\n", error.render(mode)),
     };

@@ -36,7 +36,8 @@ pub(super) fn dump(
             snapshot.index
         ))?;
     }
-    let (log, summary) = (&opened.log, &opened.summary);
+    let log = &opened.log;
+    let summary = &opened.summary;
     let types = entry_types(options, Mode::Native, errors)?;
     let wanted = select::wanted(options, &types, &opened)?;
     let index_width = summary.last_index.unwrap_or(0).to_string().len().max("INDEX".len());
@@ -57,7 +58,8 @@ pub(super) fn dump(
         "INDEX", "TERM", "USER", "OPERATION"
     );
     writeln!(out, "{}", Color::Heading.paint(heading))?;
-    let (is_committed, terminal) = (opened.commit_test(), fit::terminal_width());
+    let is_committed = opened.commit_test();
+    let terminal = fit::terminal_width();
     let line = |entry: &Entry<'_>, at: Position, out: &mut Vec<u8>| {
         if !is_selected(entry) {
             return false;
@@ -113,7 +115,8 @@ impl RecordTable {
     const STATE_WIDTH: usize = "uncommitted".len();
 
     pub(super) fn new() -> Self {
-        let (index, term) = ("INDEX".len(), "TERM".len());
+        let index = "INDEX".len();
+        let term = "TERM".len();
         Self { index, term, operation: OPERATION_WIDTH, terminal: fit::terminal_width() }
     }
 
