@@ -195,15 +195,19 @@ impl From<RestoreError> for Error {
 }
 
 pub(crate) fn defrag_error(directory: &Path, error: &DefragError) -> Error {
-    let hint = match error {
-        // The defragmentation itself succeeded.
-        DefragError::Unsynced { .. } => return Error::new(error),
-        _ if error.is_locked() => Some(
+    // The defragmentation itself succeeded.
+    if matches!(error, DefragError::Unsynced { .. }) {
+        return Error::new(error);
+    }
+    let hint = if error.is_locked() {
+        Some(
             "stop the server first, or defragment it online with \
-                 `ekctl defrag --endpoints CLIENT_URLS`",
-        ),
-        DefragError::Read(_) => Some(RUN_DOCTOR),
-        _ => None,
+             `ekctl defrag --endpoints CLIENT_URLS`",
+        )
+    } else if matches!(error, DefragError::Read(_)) {
+        Some(RUN_DOCTOR)
+    } else {
+        None
     };
     Error::new(error)
         .hints(hint)
@@ -213,9 +217,13 @@ pub(crate) fn defrag_error(directory: &Path, error: &DefragError) -> Error {
 }
 
 fn migrate_hint(error: &MigrateError) -> Option<&'static str> {
+    if error.is_locked() {
+        return Some(STOP_SERVER);
+    }
+    if error.disk().is_some() {
+        return None;
+    }
     Some(match error {
-        _ if error.is_locked() => STOP_SERVER,
-        _ if error.disk().is_some() => return None,
         MigrateError::Lock(_) => return None,
         MigrateError::Unmarked => "this looks like etcd 3.4 data; run etcd 3.5 on it first",
         MigrateError::Obstacle(_) => "--dry-run lists what blocks the migration",

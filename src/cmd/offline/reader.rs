@@ -181,12 +181,14 @@ impl Reader {
     }
 
     /// Completes an error with what is known about the inputs: their names, and how to recover one.
-    pub(crate) fn explain(&self, error: Error) -> Error {
-        let needs_hint = *error.kind() == ErrorKind::Damage && error.diagnostic().hints.is_empty();
-        let hint = needs_hint.then(|| match &self.inputs.borrow()[..] {
-            [input] => damage_hint(input),
-            _ => "run `ekutl doctor` on the damaged input".to_owned(),
-        });
-        error.hints(hint).map_diagnostic(|it| it.map_lines(|line| self.display(line)))
+    pub(crate) fn explain(&self, mut error: Error) -> Error {
+        if *error.kind() == ErrorKind::Damage && error.diagnostic().hints.is_empty() {
+            let hint = match &self.inputs.borrow()[..] {
+                [input] => damage_hint(input),
+                _ => "run `ekutl doctor` on the damaged input".to_owned(),
+            };
+            error = error.hint(hint);
+        }
+        error.map_diagnostic(|diagnostic| diagnostic.map_lines(|line| self.display(line)))
     }
 }

@@ -168,9 +168,10 @@ impl Opened {
         let name = reader.name_of(&refusal.path);
         let flags = reader.input_flags.as_deref().unwrap_or_default();
         if refusal.has(LossKind::NoWal) {
-            let advice = match reader.accepts_wal_dir {
-                true => format!("use {}", wal_flag(usage)),
-                false => salvage_hint(&name, Some(Path::new("WAL_DIR")), flags),
+            let advice = if reader.accepts_wal_dir {
+                format!("use {}", wal_flag(usage))
+            } else {
+                salvage_hint(&name, Some(Path::new("WAL_DIR")), flags)
             };
             error = error.hint(format_args!("if the WAL is stored elsewhere, {advice}"));
         }
