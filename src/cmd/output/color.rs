@@ -148,7 +148,8 @@ pub(super) fn split_at_marker(bytes: &[u8]) -> Option<(&[u8], Color, &[u8])> {
 
 /// Returns the first color of `text`, and the text without markers.
 pub(crate) fn strip(mut text: &str) -> (Color, String) {
-    let (mut first, mut plain) = (None, String::new());
+    let mut first = None;
+    let mut plain = String::new();
     while let Some((before, color, after)) = split_at_marker(text.as_bytes()) {
         first.get_or_insert(color);
         plain.push_str(&text[..before.len()]);
@@ -173,22 +174,27 @@ pub(super) fn split_label(line: &[u8]) -> Option<(Color, &'static str, &[u8])> {
 
 /// Paints the headings of a help page, and the names in its lists of commands and flags.
 pub(crate) fn paint_help(page: &str) -> String {
+    let mut painted = String::new();
+    let mut starts_paragraph = true;
+    for line in page.split_inclusive('\n') {
+        painted += &paint_help_line(line, starts_paragraph);
+        starts_paragraph = line.trim().is_empty();
+    }
+    painted
+}
+
+fn paint_help_line(line: &str, starts_paragraph: bool) -> String {
     /// The description of a flag continues at a deeper indentation.
     const MAX_NAME_INDENT: usize = 6;
-    let mut starts_paragraph = true;
-    let paint_line = |line: &str| {
-        let text = line.trim();
-        let indent = line.len() - line.trim_start().len();
-        let is_heading =
-            std::mem::replace(&mut starts_paragraph, text.is_empty()) && text.ends_with(':');
-        let (color, name) = match (indent, text.split_once("  ")) {
-            (0, _) if text.starts_with("Usage:") => (Color::Heading, "Usage:"),
-            (0, _) if is_heading => (Color::Heading, text),
-            (1..=MAX_NAME_INDENT, Some((name, _))) => (Color::Name, name),
-            (1..=MAX_NAME_INDENT, None) if text.starts_with('-') => (Color::Name, text),
-            _ => return line.to_owned(),
-        };
-        format!("{}{}{}", &line[..indent], color.paint(name), &line[indent + name.len()..])
+    let text = line.trim();
+    let indent = line.len() - line.trim_start().len();
+    let is_heading = starts_paragraph && text.ends_with(':');
+    let (color, name) = match (indent, text.split_once("  ")) {
+        (0, _) if text.starts_with("Usage:") => (Color::Heading, "Usage:"),
+        (0, _) if is_heading => (Color::Heading, text),
+        (1..=MAX_NAME_INDENT, Some((name, _))) => (Color::Name, name),
+        (1..=MAX_NAME_INDENT, None) if text.starts_with('-') => (Color::Name, text),
+        _ => return line.to_owned(),
     };
-    page.split_inclusive('\n').map(paint_line).collect()
+    format!("{}{}{}", &line[..indent], color.paint(name), &line[indent + name.len()..])
 }

@@ -27,13 +27,11 @@ enum Line<'a> {
 /// values are JSON on one line, they are indented first.
 pub(crate) fn write(before: &[u8], after: &[u8], out: &mut dyn Write) -> io::Result<()> {
     let (Ok(old), Ok(new)) = (str::from_utf8(before), str::from_utf8(after)) else {
-        return match before == after {
-            true => writeln!(out, " (the same {} bytes)", after.len()),
-            false => {
-                write_marked('-', format_args!("({} bytes)", before.len()), out)?;
-                write_marked('+', format_args!("({} bytes)", after.len()), out)
-            }
-        };
+        if before == after {
+            return writeln!(out, " (the same {} bytes)", after.len());
+        }
+        write_marked('-', format_args!("({} bytes)", before.len()), out)?;
+        return write_marked('+', format_args!("({} bytes)", after.len()), out);
     };
     if old == new {
         return writeln!(out, " (the same value)");
@@ -108,14 +106,18 @@ fn indent_json(text: &str) -> Option<String> {
         } else {
             let is_first = json.ends_with(['{', '[']);
             let is_end = matches!(character, '}' | ']');
-            depth -= usize::from(is_end);
+            if is_end {
+                depth -= 1;
+            }
             if is_first != is_end || json.ends_with(',') {
                 json.push('\n');
                 json += &"  ".repeat(depth);
             } else if json.ends_with(':') {
                 json.push(' ');
             }
-            depth += usize::from(matches!(character, '{' | '['));
+            if matches!(character, '{' | '[') {
+                depth += 1;
+            }
             in_string = character == '"';
         }
         if depth > MAX_JSON_DEPTH {

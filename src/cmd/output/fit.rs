@@ -26,7 +26,8 @@ pub(crate) fn paragraph(
 ) -> io::Result<()> {
     let length = |text: &str| color::strip(text).1.len();
     let indent = length(prefix);
-    let (mut line, mut used) = (prefix.to_owned(), indent);
+    let mut line = prefix.to_owned();
+    let mut used = indent;
     for word in text.split(' ') {
         if used > indent && used + length(word) > width {
             writeln!(out, "{}", line.trim_end())?;
@@ -64,17 +65,11 @@ pub(crate) fn hanging(
 /// `lines` starts with the headings. Returns `None` if the table would have to split short words.
 pub(super) fn column_widths(lines: &[Vec<&str>], width: usize) -> Option<Vec<usize>> {
     let count = lines.first()?.len();
-    let measure = |measure: fn(&str) -> usize| -> Vec<usize> {
-        let cells = |index| lines.iter().filter_map(move |line| line.get::<usize>(index));
-        let widest = |index| cells(index).copied().map(measure).max();
-        (0..count).map(|index| widest(index).unwrap_or(0).max(1)).collect()
-    };
-    let (full, mut widths) = (measure(|text| text.width()), measure(min_width));
+    let full = widest_cells(lines, count, |text| text.width());
+    let mut widths = widest_cells(lines, count, min_width);
     let spare = width.checked_sub(widths.iter().sum::<usize>() + GAP * count.saturating_sub(1))?;
     // Headings wrap before cells do, because they appear only once.
-    let body =
-        |index: usize| lines[1..].iter().filter_map(|line| Some(line.get(index)?.width())).max();
-    let body: Vec<_> = (0..count).map(|index| body(index).unwrap_or(0)).collect();
+    let body = widest_cells(&lines[1..], count, |text| text.width());
     for _ in 0..spare {
         let wrapped = (0..count).filter(|&index| widths[index] < full[index]);
         match wrapped.min_by_key(|&index| (widths[index] >= body[index], widths[index])) {
@@ -85,14 +80,26 @@ pub(super) fn column_widths(lines: &[Vec<&str>], width: usize) -> Option<Vec<usi
     Some(widths)
 }
 
+/// Returns the largest `measure` of a cell in each of `count` columns, and at least 1.
+fn widest_cells(lines: &[Vec<&str>], count: usize, measure: fn(&str) -> usize) -> Vec<usize> {
+    let mut widths = vec![1; count];
+    for line in lines {
+        for (width, cell) in widths.iter_mut().zip(line) {
+            *width = measure(cell).max(*width);
+        }
+    }
+    widths
+}
+
 fn min_width(cell: &str) -> usize {
     if is_quantity(cell) {
         return cell.width();
     }
-    let word_width = |word: &str| {
-        let has_port = word.rsplit_once(':').is_some_and(|(_, port)| port.parse::<u16>().is_ok());
-        let is_url = word.starts_with(char::is_alphabetic) && word.contains("://");
-        if has_port || is_url { word.width() } else { word.width().min(MAX_WORD) }
-    };
-    cell.split(' ').map(word_width).max().unwrap_or(0)
+    cell.split(' ').map(min_word_width).max().unwrap_or(0)
+}
+
+fn min_word_width(word: &str) -> usize {
+    let has_port = word.rsplit_once(':').is_some_and(|(_, port)| port.parse::<u16>().is_ok());
+    let is_url = word.starts_with(char::is_alphabetic) && word.contains("://");
+    if has_port || is_url { word.width() } else { word.width().min(MAX_WORD) }
 }

@@ -104,7 +104,8 @@ fn shorten(page: &str, max_lines: usize, list_end: &str, pointer: Option<&str>) 
 
 /// Wraps the lines of `--help` that are wider than the terminal.
 pub(crate) fn long(page: &str) -> String {
-    let Some(width) = terminal_width().map(|it| it.max(MIN_WIDTH)) else { return page.to_owned() };
+    let Some(width) = terminal_width() else { return page.to_owned() };
+    let width = width.max(MIN_WIDTH);
     let (body, examples) = split_examples(page, width);
     let fit = |line: &str| match line.rfind("  ").filter(|at| *at <= MAX_NAME_WIDTH) {
         Some(at) => hang(&line[..at + GAP], &line[at + GAP..], width),
@@ -167,8 +168,10 @@ fn layout(
 }
 
 fn two_columns(entries: &[&Entry<'_>], width: usize) -> String {
-    let names = entries.iter().filter(|it| it.description.is_some()).map(|it| it.name.len());
-    let column = names.filter(|it| *it <= MAX_NAME_WIDTH).max().unwrap_or(CONTINUATION.len()) + GAP;
+    let described = entries.iter().filter(|entry| entry.description.is_some());
+    let lengths = described.map(|entry| entry.name.len());
+    let longest = lengths.filter(|length| *length <= MAX_NAME_WIDTH).max();
+    let column = longest.unwrap_or(CONTINUATION.len()) + GAP;
     let lines = |entry: &&Entry<'_>| match (entry.name, entry.description.as_deref()) {
         (line, None) => prose(line, width),
         (name, Some(text)) if name.len() > MAX_NAME_WIDTH => {
@@ -193,13 +196,15 @@ fn hang(prefix: &str, text: &str, width: usize) -> String {
 /// Returns the page up to its examples, and the examples with a shell's line continuations.
 fn split_examples(page: &str, width: usize) -> (&str, String) {
     let (body, examples) = page.split_at(page.find(EXAMPLES).unwrap_or(page.len()));
-    let continued = |line: &str| {
-        let can_break =
-            |at: &usize| at + " \\".len() <= width && !line[..*at].contains(['\'', '"', '#']);
-        match line.rmatch_indices(" --").map(|(at, _)| at).find(can_break) {
-            Some(at) if line.len() > width => format!("{} \\\n   {}\n", &line[..at], &line[at..]),
-            _ => format!("{line}\n"),
-        }
-    };
-    (body, examples.lines().map(continued).collect())
+    (body, examples.lines().map(|line| continue_example(line, width)).collect())
+}
+
+/// Breaks a command that is wider than `width` before one of its flags.
+fn continue_example(line: &str, width: usize) -> String {
+    let can_break =
+        |at: &usize| at + " \\".len() <= width && !line[..*at].contains(['\'', '"', '#']);
+    match line.rmatch_indices(" --").map(|(at, _)| at).find(can_break) {
+        Some(at) if line.len() > width => format!("{} \\\n   {}\n", &line[..at], &line[at..]),
+        _ => format!("{line}\n"),
+    }
 }

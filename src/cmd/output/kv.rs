@@ -115,8 +115,9 @@ pub(crate) fn draw_pairs(
     const KEY: usize = 0;
     const VALUE: usize = 1;
     const MIN_ROOM: usize = 24;
-    let Some(width) = fit::terminal_width().filter(|_| !table::fits(headings, rows)) else {
-        return table::borderless(out, headings, rows);
+    let width = match fit::terminal_width() {
+        Some(width) if !table::fits(headings, rows) => width,
+        _ => return table::borderless(out, headings, rows),
     };
     let widest = |at: usize| rows.iter().map(|row| row[at].width()).max().unwrap_or(0);
     // A narrow table drops its empty columns, and wraps its headings.
@@ -128,7 +129,8 @@ pub(crate) fn draw_pairs(
     let beside_all = beside_key.saturating_sub((VALUE + 1..headings.len()).map(needed).sum());
     let splits = beside_all < widest(VALUE).min(MIN_ROOM);
     let room = if splits { beside_key.max(MIN_ROOM) } else { beside_all };
-    let (mut headings, mut rows) = (headings.to_vec(), rows.to_vec());
+    let mut headings = headings.to_vec();
+    let mut rows = rows.to_vec();
     for row in &mut rows {
         shorten(&mut row[VALUE], room);
     }

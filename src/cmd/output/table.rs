@@ -132,7 +132,8 @@ mod tests {
             let text = drawn(&[&heading], &[vec![cell.clone()]]);
             let cell = cell.trim_end();
             let width = cell.width().max(heading.len());
-            let (rule, pad) = ("─".repeat(width + 2), " ".repeat(width - cell.width()));
+            let rule = "─".repeat(width + 2);
+            let pad = " ".repeat(width - cell.width());
             let expected =
                 format!("┌{rule}┐\n│ {heading:^width$} │\n├{rule}┤\n│ {pad}{cell} │\n└{rule}┘\n");
             prop_assert_eq!(text, expected);

@@ -40,11 +40,14 @@ pub(super) fn escape_text(text: &str, notation: Notation) -> Cow<'_, str> {
     }
     let mut escaped = String::with_capacity(text.len());
     for c in text.chars() {
-        match c {
-            _ if !is_command(c) => escaped.push(c),
-            _ if c == '\r' || notation == Notation::Rust => escaped.extend(c.escape_default()),
-            ..' ' => _ = write!(escaped, "\\x{:02x}", u32::from(c)),
-            _ => _ = write!(escaped, "\\u{:04x}", u32::from(c)),
+        if !is_command(c) {
+            escaped.push(c);
+        } else if c == '\r' || notation == Notation::Rust {
+            escaped.extend(c.escape_default());
+        } else if c < ' ' {
+            _ = write!(escaped, "\\x{:02x}", u32::from(c));
+        } else {
+            _ = write!(escaped, "\\u{:04x}", u32::from(c));
         }
     }
     Cow::Owned(escaped)
@@ -91,10 +94,11 @@ impl<W: Write> Escaping<W> {
         while let Some((before, color, after)) = color::split_at_marker(bytes) {
             self.push_text(before, &mut converted)?;
             converted.extend(std::mem::take(&mut self.partial).escape_ascii());
-            match color {
-                _ if !self.has_color() => {}
-                Color::Plain => write!(converted, "{}", anstyle::Reset)?,
-                _ => write!(converted, "{}", color.style())?,
+            if self.has_color() {
+                match color {
+                    Color::Plain => write!(converted, "{}", anstyle::Reset)?,
+                    _ => write!(converted, "{}", color.style())?,
+                }
             }
             bytes = after;
         }
