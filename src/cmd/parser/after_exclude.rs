@@ -11,6 +11,6 @@ impl<'c> Flags<'c> {
     /// Returns the flag that records the arguments after the long flag `text`, which has no dashes.
     pub(super) fn follower_recorder(&self, text: &[u8]) -> Option<&Flag<'c>> {
         let is_exclusion = text == b"exclude" || text.starts_with(b"exclude=");
-        is_exclusion.then(|| self.find(AFTER_EXCLUDE.as_bytes())).flatten()
+        if is_exclusion { self.find(AFTER_EXCLUDE.as_bytes()) } else { None }
     }
 }

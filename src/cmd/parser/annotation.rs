@@ -94,8 +94,10 @@ impl Annotation {
     /// Returns the formats that apply to a command line.
     pub(super) fn formats(self, line: &Parsed) -> Formats {
         let is_on_line = |word: &str| match word.strip_prefix("--") {
-            Some(flag) => line.given.iter().any(|it| it.name == flag && it.values == ["true"]),
-            None => line.dash != Some(0) && line.args.first().is_some_and(|it| it == word),
+            Some(flag) => {
+                line.given.iter().any(|given| given.name == flag && given.values == ["true"])
+            }
+            None => line.dash != Some(0) && line.args.first().is_some_and(|first| first == word),
         };
         match self.variant {
             Some((word, names)) if is_on_line(&word) => Formats { names, variant: Some(word) },

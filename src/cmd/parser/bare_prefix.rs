@@ -36,8 +36,12 @@ impl<'c> Flags<'c> {
             return self.find(PREFIX_BOOLEAN.as_bytes()).into_iter().chain([flag]).collect();
         }
         // In `mv A --prefix=B`, either prefix could be meant as the source.
-        let source = self.find(PREFIX_SOURCE.as_bytes()).filter(|_| parsed.args.is_empty());
-        vec![source.or_else(|| self.find(PREFIX_VALUE.as_bytes())).unwrap_or(flag)]
+        if parsed.args.is_empty()
+            && let Some(source) = self.find(PREFIX_SOURCE.as_bytes())
+        {
+            return vec![source];
+        }
+        vec![self.find(PREFIX_VALUE.as_bytes()).unwrap_or(flag)]
     }
 
     /// Returns whether `flag` is the selector's `--prefix`, and only flags or nothing follow it.

@@ -157,14 +157,17 @@ impl<'c> Grammar<'c> {
             // A lookup needs the connection flags even before a command is typed.
             flags.0.iter_mut().for_each(|flag| flag.inherited = !flag.is_help);
         }
-        let (command, path) = (found.command(), &found.path[..]);
+        let command = found.command();
+        let path = &found.path[..];
         let LastWord { typed, before, flag, unknown_flag } =
             LastWord::new(&flags, &found.words, typed);
         let parsed = flags.parse(before).map_err(|error| {
             format!("Error while parsing flags from args {}: {error}", go_list(before))
         })?;
         let is_after_dash = parsed.dash.is_some();
-        if let Some(name) = unknown_flag.filter(|_| !is_after_dash) {
+        if let Some(name) = unknown_flag
+            && !is_after_dash
+        {
             let command = if path.len() == 1 { self.style.name } else { command.get_name() };
             let name = name.trim_start_matches('-');
             return Err(format!("Subcommand '{command}' does not support flag '{name}'"));
@@ -221,11 +224,12 @@ impl<'c> Grammar<'c> {
     /// Completes a command that is written as an argument, such as the `ls` of `lock ls`.
     fn in_argument_command(&self, request: &Request<'_, 'c>) -> Option<Found> {
         let inner = self.argument_command(request.path)?;
-        let (typed, is_after_dash) = (request.typed, request.is_after_dash());
+        let typed = request.typed;
+        let is_after_dash = request.is_after_dash();
         let Some((first, rest)) = request.parsed.args.split_first() else {
             // A shell would insert the only candidate, but most lines have another word here.
             let fits = !is_after_dash && !typed.is_empty() && inner.get_name().starts_with(typed);
-            let names = Vec::from_iter(fits.then(|| with_summary(&inner)));
+            let names = if fits { vec![with_summary(&inner)] } else { Vec::new() };
             return Some(Ok((names, Directive::Nothing)));
         };
         if first != inner.get_name() || is_after_dash {
@@ -244,19 +248,22 @@ impl<'c> Grammar<'c> {
         let repeated = all.iter().take(parsed.args.len()).find(|each| each.repeats);
         let usage = command.get_overridden_usage().map(ToString::to_string).unwrap_or_default();
         let takes_directory = flags.find(b"data-dir").is_some_and(|flag| flag.required);
+        // What follows `--` is another program's command line.
+        if request.is_after_dash() && usage.contains("-- ") {
+            return Ok((Vec::new(), Directive::Files));
+        }
         match repeated.or(all.get(parsed.args.len())) {
-            // What follows `--` is another program's command line.
-            _ if request.is_after_dash() && usage.contains("-- ") => {
-                Ok((Vec::new(), Directive::Files))
-            }
             None if takes_directory => Ok((Vec::new(), Directive::Directories)),
             None => Ok((Vec::new(), Directive::Nothing)),
             // A prefix and a file can both come here. Only a key that starts with a slash is offered.
             Some(next) if next.repeats && all.last().is_some_and(|last| last.is_path()) => {
-                let keys = typed.starts_with('/').then(|| native(&next.name)).flatten();
-                let has_keys =
-                    |found: &Found| found.as_ref().is_ok_and(|(keys, _)| !keys.is_empty());
-                keys.filter(has_keys).unwrap_or(Ok((Vec::new(), Directive::Files)))
+                if typed.starts_with('/')
+                    && let Some(Ok((keys, directive))) = native(&next.name)
+                    && !keys.is_empty()
+                {
+                    return Ok((keys, directive));
+                }
+                Ok((Vec::new(), Directive::Files))
             }
             Some(next) => native(&next.name).unwrap_or_else(|| {
                 if !next.is_choice() {
@@ -330,8 +337,9 @@ impl<'c> Grammar<'c> {
 
     /// The known values of a flag of the command, or of its arguments if `flag` is empty.
     pub(super) fn values(&self, path: &[&'c Command], flag: &str) -> Vec<String> {
-        let annotation = Annotation::find(path, flag);
-        if let Some(annotation) = annotation.filter(|it| self.is_native() && !it.values.is_empty())
+        if self.is_native()
+            && let Some(annotation) = Annotation::find(path, flag)
+            && !annotation.values.is_empty()
         {
             return annotation.values;
         }

@@ -59,7 +59,10 @@ impl<'c> Grammar<'c> {
             return None;
         }
         let at = first_name(&found.words, flags)?;
-        flags.parse(&found.words[..at]).is_ok().then(|| &found.words[at])
+        if flags.parse(&found.words[..at]).is_err() {
+            return None;
+        }
+        Some(&found.words[at])
     }
 
     /// Returns the flags that cobra recognizes while it searches for the command.

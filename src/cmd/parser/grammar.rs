@@ -59,7 +59,7 @@ impl<'c> Grammar<'c> {
         if parsed.help {
             let long = words.iter().any(|word| word.as_bytes().starts_with(b"--help"));
             let detail = if long { Detail::Long } else { Detail::Short };
-            let first = parsed.args.first().filter(|_| parsed.dash != Some(0));
+            let first = if parsed.dash == Some(0) { None } else { parsed.args.first() };
             let page = self.page_for(&found.path, first, detail);
             if self.is_native() {
                 warnings += &lost_value_warnings(&parsed.given);
@@ -203,7 +203,10 @@ impl<'c> Grammar<'c> {
 
     /// Returns the command that the first argument after `path` can select in native mode.
     pub(super) fn argument_command(&self, path: &[&'c Command]) -> Option<Command> {
-        definitions::argument_command(&self.native_path(path)).filter(|_| self.is_native())
+        if !self.is_native() {
+            return None;
+        }
+        definitions::argument_command(&self.native_path(path))
     }
 
     fn help_topic(&self, topic: &[OsString]) -> Message {

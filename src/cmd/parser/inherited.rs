@@ -63,7 +63,8 @@ impl Inherited {
 
     /// Returns the hint for a value of `--write-out` that the command rejected.
     pub(crate) fn format_hint(&self, typed: &str) -> String {
-        let (command, Formats { names, variant }) = (&self.command, &self.formats);
+        let command = &self.command;
+        let Formats { names, variant } = &self.formats;
         if names.is_empty() {
             return format!("`{command} --help` lists the formats");
         }

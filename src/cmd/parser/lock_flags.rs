@@ -43,7 +43,9 @@ pub(super) fn check(
 /// Returns the index of the command's first word, unless `--` precedes it, and the words of each
 /// later flag or `--`.
 fn find_taken(words: &[OsString], flags: &Flags<'_>) -> Option<(usize, Vec<Range<usize>>)> {
-    let (mut arguments, mut taken, mut at) = (Vec::new(), Vec::new(), 0);
+    let mut arguments = Vec::new();
+    let mut taken = Vec::new();
+    let mut at = 0;
     while at < words.len() {
         // A word fails to parse alone only if it is a flag whose value follows.
         let parse = |end| Some((end, flags.parse(words.get(at..end)?).ok()?));
@@ -60,14 +62,8 @@ fn find_taken(words: &[OsString], flags: &Flags<'_>) -> Option<(usize, Vec<Range
 
 /// Quotes words for a shell, without their passwords and tokens.
 fn display(words: &[OsString]) -> String {
-    let hide = |previous: &str, value: &str| match (previous, value.split_once(':')) {
-        ("--password" | "--auth-jwt-token", _) => "***".to_owned(),
-        // `user add` also takes NAME:PASSWORD.
-        ("--user" | "add", Some((name, _))) => format!("{name}:***"),
-        ("--endpoints", _) => Url::join(&Url::list(value), ","),
-        _ => value.to_owned(),
-    };
-    let (mut shown, mut previous) = (Vec::new(), String::new());
+    let mut shown = Vec::new();
+    let mut previous = String::new();
     for word in words {
         let text = hide(&previous, &word.to_string_lossy());
         shown.push(match text.split_once('=') {
@@ -77,4 +73,15 @@ fn display(words: &[OsString]) -> String {
         previous = text;
     }
     shown.join(" ")
+}
+
+/// Masks any secret in `value`, which follows the word `previous`.
+fn hide(previous: &str, value: &str) -> String {
+    match (previous, value.split_once(':')) {
+        ("--password" | "--auth-jwt-token", _) => "***".to_owned(),
+        // `user add` also takes NAME:PASSWORD.
+        ("--user" | "add", Some((name, _))) => format!("{name}:***"),
+        ("--endpoints", _) => Url::join(&Url::list(value), ","),
+        _ => value.to_owned(),
+    }
 }

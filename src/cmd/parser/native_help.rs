@@ -218,13 +218,15 @@ fn examples(command: &Command) -> Option<String> {
     if let Some(own) = command.get_after_long_help() {
         return Some(own.to_string().trim_end().to_owned());
     }
-    let first_line = |text: String| {
-        let is_command = |line: &&str| !line.trim_start().starts_with('#');
-        text.lines().find(is_command).filter(|line| !line.ends_with('\\')).map(str::to_owned)
-    };
-    let lines: Vec<_> =
-        command.get_subcommands().filter_map(examples).filter_map(first_line).take(3).collect();
-    (!lines.is_empty()).then(|| lines.join("\n"))
+    let all = command.get_subcommands().filter_map(examples);
+    let lines: Vec<_> = all.filter_map(|text| first_command(&text)).take(3).collect();
+    if lines.is_empty() { None } else { Some(lines.join("\n")) }
+}
+
+/// Returns the first command of some examples, unless it continues on the next line.
+fn first_command(examples: &str) -> Option<String> {
+    let line = examples.lines().find(|line| !line.trim_start().starts_with('#'))?;
+    if line.ends_with('\\') { None } else { Some(line.to_owned()) }
 }
 
 /// Joins the details and examples of every command into the one section that a man page shows.
@@ -249,7 +251,7 @@ pub(in crate::cmd) fn with_full_usage(root: Command) -> Command {
         let name = format!("{above} {own}");
         let line = usage::native_usage_line(&command);
         let rest = line.strip_prefix(&own).unwrap_or(&line);
-        let usage = command.get_overridden_usage().is_some().then(|| format!("{name}{rest}"));
+        let usage = command.get_overridden_usage().map(|_| format!("{name}{rest}"));
         let mut globals = globals.to_vec();
         for (arg, annotation) in &mut globals {
             let flag = arg.get_long().unwrap_or_default();

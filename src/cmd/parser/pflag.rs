@@ -490,7 +490,9 @@ impl<'c> Flags<'c> {
                 let next =
                     words.next().ok_or_else(|| format!("flag needs an argument: --{shown}"))?;
                 // After an empty variable, `--exclude $X --dry-run` would make a real change.
-                if let Some(taken) = self.named_by(next.as_bytes()).filter(|_| flag.rejects_flags) {
+                if flag.rejects_flags
+                    && let Some(taken) = self.named_by(next.as_bytes())
+                {
                     let taken = taken.name;
                     return Err(format!(
                         "flag needs an argument: --{shown} is followed by --{taken}; if that is \
@@ -517,20 +519,13 @@ impl<'c> Flags<'c> {
         parsed: &mut Parsed,
     ) -> Result<(), FlagError> {
         while let Some((&letter, rest)) = text.split_first() {
-            let about = || {
-                // Go quotes the byte as a rune.
-                let letter = char::from(letter).to_string();
-                let quoted = quoted(letter.as_bytes()).replace("\\\"", "\"");
-                let rune = quoted[1..quoted.len() - 1].replace('\'', "\\'");
-                format!("'{rune}' in -{}", String::from_utf8_lossy(text))
-            };
             let Some(flag) = self.find_short(letter) else {
                 if letter == b'h' {
                     return Err(HELP.to_owned().into());
                 }
                 let name = text.split(|byte| *byte == b'=').next().unwrap_or_default();
                 let name = String::from_utf8_lossy(name).into_owned();
-                return Err(FlagError::UnknownShort { name, place: about() });
+                return Err(FlagError::UnknownShort { name, place: describe_short(letter, text) });
             };
             let value = match rest {
                 [b'=', value @ ..] if !value.is_empty() => {
@@ -542,9 +537,9 @@ impl<'c> Flags<'c> {
                     b"true"
                 }
                 [] => {
-                    let value = words.next();
-                    let value =
-                        value.ok_or_else(|| format!("flag needs an argument: {}", about()))?;
+                    let value = words.next().ok_or_else(|| {
+                        format!("flag needs an argument: {}", describe_short(letter, text))
+                    })?;
                     text = b"";
                     value.as_bytes()
                 }
@@ -560,6 +555,15 @@ impl<'c> Flags<'c> {
         }
         Ok(())
     }
+}
+
+/// Names the short flag `letter`, which starts `text`, as pflag's errors do.
+fn describe_short(letter: u8, text: &[u8]) -> String {
+    // Go quotes the byte as a rune.
+    let letter = char::from(letter).to_string();
+    let quoted = quoted(letter.as_bytes()).replace("\\\"", "\"");
+    let rune = quoted[1..quoted.len() - 1].replace('\'', "\\'");
+    format!("'{rune}' in -{}", String::from_utf8_lossy(text))
 }
 
 fn set(flag: &Flag<'_>, value: &[u8], parsed: &mut Parsed) -> Result<(), FlagError> {

@@ -44,7 +44,7 @@ pub(super) fn placeholders(command: &Command) -> Vec<Placeholder> {
 /// Returns how many arguments the usage line allows, if it sets a limit.
 pub(super) fn max_arguments(command: &Command) -> Option<usize> {
     let usage = command.get_overridden_usage()?.to_string();
-    (!usage.contains("...")).then(|| placeholders(command).len())
+    if usage.contains("...") { None } else { Some(placeholders(command).len()) }
 }
 
 #[cfg(test)]

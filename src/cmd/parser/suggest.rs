@@ -113,8 +113,10 @@ impl<'c> Grammar<'c> {
         path: &[&'c Command],
         typed: &str,
     ) -> Option<&'static str> {
+        if !self.is_native() {
+            return None;
+        }
         match (self.native_path(path).as_str(), typed) {
-            _ if !self.is_native() => None,
             ("ekutl", "compact" | "compaction") => Some(COMPACT_HINT),
             ("ekctl snapshot", "verify") => {
                 Some("to check a snapshot for damage, run `ekutl verify FILE`")

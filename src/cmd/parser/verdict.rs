@@ -26,8 +26,11 @@ impl Grammar<'_> {
             let given = flags.parse(std::slice::from_ref(word)).unwrap_or_default().given;
             given.iter().any(|given| given.name == STRICT_EXIT && given.values == ["true"])
         });
+        if is_strict {
+            message.exit = Exit::BadArgs;
+            return message;
+        }
         match path[path.len() - 1].get_name() {
-            _ if is_strict => message.exit = Exit::BadArgs,
             "diff" | "grep" => message.exit = Exit::CannotTell,
             "verify" | "doctor" | "salvage" | "members" | "snap" if has_flag => {
                 message.exit = Exit::BadArgs;
