@@ -106,8 +106,11 @@ fn covers_cluster(selector: &Selector) -> Option<String> {
 /// Describes the effect of an empty prefix, which an unset variable produces, on a `command`.
 pub(crate) fn describe_empty_prefix(selector: &Selector, command: &str) -> Option<String> {
     let has_empty_prefix = selector.prefixes().iter().any(Vec::is_empty);
-    let scope = covers_cluster(selector);
-    let scope = scope.or_else(|| has_empty_prefix.then(|| format!("all of the {selector}")))?;
+    let scope = match covers_cluster(selector) {
+        Some(scope) => scope,
+        None if has_empty_prefix => format!("all of the {selector}"),
+        None => return None,
+    };
     let cause = if has_empty_prefix { "the prefix is empty" } else { "a glob matches every key" };
     Some(format!("{cause}, so {command} covers {scope}"))
 }
@@ -211,7 +214,7 @@ fn misspelled_exclusions(selector: &Selector, followers: &[OsString]) -> Vec<Mis
     for glob in &selector.patterns().globs {
         if let Some(rest) = glob.after_negation() {
             let mut negation = suspect(format!("--glob {glob}"), rest, negation_hint(rest));
-            let guesses = negation.meanings.first().map(|it| likely_meanings(it, &[]));
+            let guesses = negation.meanings.first().map(|meant| likely_meanings(meant, &[]));
             negation.meanings.extend(guesses.unwrap_or_default());
             suspects.push(negation);
         }
@@ -222,8 +225,8 @@ fn misspelled_exclusions(selector: &Selector, followers: &[OsString]) -> Vec<Mis
         let adds_nothing =
             terms.iter().any(|term| term.prefixes() != [word] && term.contains(word));
         // A shell expands `/app/{a,b}` to siblings, and the first then excludes nothing.
-        let is_sibling = |it: &Glob| {
-            let start = it.literal_start();
+        let is_sibling = |exclusion: &Glob| {
+            let start = exclusion.literal_start();
             parent_of(word).len() > 1
                 && parent_of(start) == parent_of(word)
                 && !start.starts_with(word)

@@ -70,8 +70,12 @@ impl KeyArgs {
         if self.objects.has_root() && !self.objects.is_set() {
             return Err(Error::usage("--k8s-root needs --namespace or --resource"));
         }
-        let selector = self.is_set().then(|| self.combine(args, prefix, from_key)).transpose()?;
-        Ok(selector.inspect(|selector| self.patterns.warn(selector)))
+        if !self.is_set() {
+            return Ok(None);
+        }
+        let selector = self.combine(args, prefix, from_key)?;
+        self.patterns.warn(&selector);
+        Ok(Some(selector))
     }
 
     /// Like [`Self::selector`], but accepts `--k8s-root` without a filter, and leaves the check of
@@ -82,7 +86,8 @@ impl KeyArgs {
         prefix: bool,
         from_key: bool,
     ) -> Result<Selector, Error> {
-        if self.objects.is_set() && (from_key || args.len() != usize::from(prefix)) {
+        let expected_args = if prefix { 1 } else { 0 };
+        if self.objects.is_set() && (from_key || args.len() != expected_args) {
             return Err(Error::usage(
                 "--namespace and --resource take no key, or one key with --prefix",
             ));

@@ -58,9 +58,12 @@ fn from_list(text: &[u8]) -> Vec<Vec<u8>> {
     let mut items = text.split(|byte| SEPARATORS.contains(byte)).filter(|item| !item.is_empty());
     let Some(first) = items.next() else { return Vec::new() };
     let parent = parent_of(first);
-    let complete = |item: &[u8]| match first.starts_with(b"/") && !item.starts_with(b"/") {
-        true => [parent, item].concat(),
-        false => item.to_vec(),
+    let complete = |item: &[u8]| {
+        if first.starts_with(b"/") && !item.starts_with(b"/") {
+            [parent, item].concat()
+        } else {
+            item.to_vec()
+        }
     };
     // In `/app/My Files/`, the space is a part of one name.
     let has_only_spaces = !text.iter().any(|byte| b",\n|;".contains(byte));
@@ -110,7 +113,10 @@ fn from_relative(text: &[u8], bases: &[&[u8]]) -> Vec<Vec<u8>> {
 fn subtree_of(text: &[u8]) -> Option<Vec<u8>> {
     let has_wildcard = text.iter().any(|byte| b"*?[".contains(byte));
     let directory = text.strip_suffix(b"/").unwrap_or(text);
-    (has_wildcard && !text.ends_with(b"*")).then(|| [directory, b"/*"].concat())
+    if !has_wildcard || text.ends_with(b"*") {
+        return None;
+    }
+    Some([directory, b"/*"].concat())
 }
 
 #[cfg(test)]

@@ -69,9 +69,10 @@ impl RangeArgs {
                 "`--keys-only` and `--count-only` cannot be set at the same time, choose one",
             ));
         }
-        let (key, range_end) = match keys.is_empty() {
-            true => (vec![0], vec![0]),
-            false => range_of(keys, self.prefix, self.from_key)?,
+        let (key, range_end) = if keys.is_empty() {
+            (vec![0], vec![0])
+        } else {
+            range_of(keys, self.prefix, self.from_key)?
         };
         let bad = |what: &str, text: &str| {
             Error::with(Exit::Unsupported, format!("bad sort {what} {text}"))
@@ -96,17 +97,10 @@ impl RangeArgs {
             (SortTarget::Key, SortOrder::Ascend) => SortOrder::None,
             (_, order) => order,
         };
-        let bounds = |name: &str, min: i64, max: i64| {
-            if max > 0 && min > max {
-                let text = format!("getMin{name}Rev(={min}) > getMax{name}Rev(={max})");
-                return Err(Error::with(Exit::Unsupported, text));
-            }
-            Ok((min.max(0), max.max(0)))
-        };
         let (min_create_revision, max_create_revision) =
-            bounds("Create", self.min_create_rev, self.max_create_rev)?;
+            revision_bounds("Create", self.min_create_rev, self.max_create_rev)?;
         let (min_mod_revision, max_mod_revision) =
-            bounds("Mod", self.min_mod_rev, self.max_mod_rev)?;
+            revision_bounds("Mod", self.min_mod_rev, self.max_mod_rev)?;
         Ok(RangeRequest {
             key: key.into(),
             range_end: range_end.into(),
@@ -123,6 +117,15 @@ impl RangeArgs {
             max_create_revision,
         })
     }
+}
+
+/// Checks a pair of revision filters, and replaces a negative one with 0.
+fn revision_bounds(name: &str, min: i64, max: i64) -> Result<(i64, i64), Error> {
+    if max > 0 && min > max {
+        let text = format!("getMin{name}Rev(={min}) > getMax{name}Rev(={max})");
+        return Err(Error::with(Exit::Unsupported, text));
+    }
+    Ok((min.max(0), max.max(0)))
 }
 
 /// Gives a sort a direction. Without one, etcd applies the limit first, and sorts only those keys.
@@ -175,15 +178,14 @@ pub(crate) fn range_of(
         }
         return Ok((key, args[1].clone().into_vec()));
     }
-    Ok(match (prefix, from_key) {
-        (false, false) => (key, Vec::new()),
-        _ if key.is_empty() => (vec![0], vec![0]),
-        (true, _) => {
-            let end = prefix_end(&key);
-            (key, end)
-        }
-        (false, true) => (key, vec![0]),
-    })
+    if !prefix && !from_key {
+        return Ok((key, Vec::new()));
+    }
+    if key.is_empty() {
+        return Ok((vec![0], vec![0]));
+    }
+    let end = if prefix { prefix_end(&key) } else { vec![0] };
+    Ok((key, end))
 }
 
 /// `--prefix` and `--from-key` cannot be used together.

@@ -97,7 +97,7 @@ impl SelectorArgs {
     ) -> Result<(Selector, Vec<OsString>), SelectionError> {
         let others = rest.iter().skip_while(|word| is_clearly_prefix(word)).count();
         let is_omitted = is_optional && self.prefix.is_empty() && others + 1 == inputs;
-        let inputs = inputs - usize::from(is_omitted);
+        let inputs = if is_omitted { inputs - 1 } else { inputs };
         // A mistyped file must not become a prefix, because no key would then differ.
         let mut leading = rest[..rest.len().saturating_sub(inputs)].iter();
         if self.prefix.is_empty()
@@ -159,7 +159,8 @@ impl SelectorArgs {
                 "--prefix needs a value; write --prefix=P if it starts with a dash".into(),
             ));
         }
-        let files = rest.split_off(rest.len().saturating_sub(inputs).max(is_bare.into()));
+        let first_file = rest.len().saturating_sub(inputs);
+        let files = rest.split_off(if is_bare { first_file.max(1) } else { first_file });
         let positional = if is_bare { Positional::Prefix } else { positional };
         let is_unexpected = |word: &&OsString| match positional {
             Positional::Rejected => true,
@@ -302,11 +303,14 @@ pub(super) fn bytes(words: &[OsString]) -> Vec<Vec<u8>> {
 
 /// Splits the values of a flag at commas.
 fn names(flag: &str, values: &[String]) -> Result<Vec<String>, String> {
-    let check = |name: &str| match name.is_empty() || name.contains('/') {
-        true => Err(format!("{flag} takes a name without slashes, found {name:?}")),
-        false => Ok(name.to_owned()),
-    };
-    values.iter().flat_map(|value| value.split(',')).map(str::trim).map(check).collect()
+    let mut names = Vec::new();
+    for name in values.iter().flat_map(|value| value.split(',')).map(str::trim) {
+        if name.is_empty() || name.contains('/') {
+            return Err(format!("{flag} takes a name without slashes, found {name:?}"));
+        }
+        names.push(name.to_owned());
+    }
+    Ok(names)
 }
 
 pub(crate) fn is_clearly_prefix(word: &OsString) -> bool {
@@ -319,7 +323,10 @@ fn has_file_extension(word: &OsString) -> bool {
         "backup", "bak", "db", "gz", "json", "jsonl", "ndjson", "snap", "snapshot", "tar", "tgz",
         "xz", "yaml", "yml", "zip", "zst",
     ];
-    let extension = Path::new(word).extension().filter(|_| !word.as_bytes().ends_with(b"/"));
+    if word.as_bytes().ends_with(b"/") {
+        return false;
+    }
+    let extension = Path::new(word).extension();
     extension.is_some_and(|found| EXTENSIONS.iter().any(|known| found == *known))
 }
 
