@@ -95,12 +95,11 @@ impl Backup {
                 if let Some(truncation) = describe_truncation(input.path()) {
                     return error.in_data(&self.path, input.display(&truncation));
                 }
-                let hint = match refusal.is_damage() {
-                    true => salvage_hint(&self.path, None, &self.flags),
-                    false => {
-                        "`ekutl snapshot restore` has the flags for such an input; serve its result"
-                            .to_owned()
-                    }
+                let hint = if refusal.is_damage() {
+                    salvage_hint(&self.path, None, &self.flags)
+                } else {
+                    "`ekutl snapshot restore` has the flags for such an input; serve its result"
+                        .to_owned()
                 };
                 Error::DamagedBackup { message, hint }
             }

@@ -130,7 +130,8 @@ pub(super) fn supervise(pid: u32, events: &Receiver<Event>, kill_timeout: Durati
                 kill_at = Instant::now().checked_add(kill_timeout);
                 send(Signal::SIGTERM);
             }
-            Ok(Event::ChildExited(status)) => return (!server_failed).then(|| exit_code(status)),
+            Ok(Event::ChildExited(_)) if server_failed => return None,
+            Ok(Event::ChildExited(status)) => return Some(exit_code(status)),
             Err(RecvTimeoutError::Timeout) => {
                 kill_at = None;
                 send(Signal::SIGKILL);

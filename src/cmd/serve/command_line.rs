@@ -127,8 +127,10 @@ impl<'a> Words<'a> {
     }
 
     fn server_kind(&self, name: &str) -> Option<Kind> {
+        if self.takes == ServerFlags::Listed {
+            return None;
+        }
         match name {
-            _ if self.takes == ServerFlags::Listed => None,
             "version" | "V" => Some(Kind::Bool),
             _ => server_config::kind_of(name),
         }
@@ -244,7 +246,8 @@ fn join_value(
 /// Words an error of `clap` as the flag table words its own.
 fn describe(error: &clap::Error) -> String {
     let part = |kind| error.get(kind).map(ToString::to_string).unwrap_or_default();
-    let (arg, value) = (part(ContextKind::InvalidArg), part(ContextKind::InvalidValue));
+    let arg = part(ContextKind::InvalidArg);
+    let value = part(ContextKind::InvalidValue);
     match error.kind() {
         ErrorKind::UnknownArgument => format!("unexpected argument {arg:?}"),
         ErrorKind::InvalidValue | ErrorKind::ValueValidation if arg.starts_with("--") => {

@@ -31,5 +31,8 @@ fn other_context(endpoints: &str) -> Option<String> {
     let named = variable("ETCDCTL_CONTEXT").and_then(|name| name.into_string().ok());
     let (name, context) = contexts.chosen(named.as_deref(), &file).ok()??;
     let is_ours = |saved: &String| endpoints.split(',').any(|own| same_address(own, saved));
-    (context.selects_cluster() && !context.endpoints.iter().any(is_ours)).then(|| name.to_owned())
+    if !context.selects_cluster() || context.endpoints.iter().any(is_ours) {
+        return None;
+    }
+    Some(name.to_owned())
 }

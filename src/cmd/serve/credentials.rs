@@ -30,7 +30,7 @@ impl Credentials {
     ) -> Self {
         // The client may run in another directory.
         let absolute = |path: &Path| std::path::absolute(path).unwrap_or_else(|_| path.to_owned());
-        let tls = settings.tls.as_ref().filter(|_| endpoint.contains("s://"));
+        let tls = if endpoint.contains("s://") { settings.tls.as_ref() } else { None };
         Self {
             files: tls.map(|tls| tls.client_files(&absolute(root))).unwrap_or_default(),
             requires_certificate: tls.is_some_and(|tls| tls.requires_certificate()),
@@ -108,7 +108,8 @@ impl Credentials {
         }
         let variables = self.variables();
         let is_exported = |name: &str| name != USER || self.has_saved_password();
-        let value_of = |name: &str| variables.get(name)?.clone().filter(|_| is_exported(name));
+        let value_of =
+            |name: &str| if is_exported(name) { variables.get(name)?.clone() } else { None };
         if let Some(marker) = local_server::marker(endpoint, value_of) {
             // The shell that gets these lines may hold the login of another server, which must stay
             // marked. `printenv` works in fish, and under `set -u`.

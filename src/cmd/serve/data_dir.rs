@@ -22,13 +22,13 @@ pub(super) fn has_store(data_dir: &Path) -> bool {
 /// Returns whether the server would find no data at all. It rebuilds a lost database from its WAL.
 pub(super) fn is_unused(options: &Options) -> bool {
     let wal = options.wal_dir.clone().unwrap_or_else(|| options.data_dir.join(layout::WAL));
-    let has = |directory: &Path, is_data: fn(&str) -> bool| {
-        entries(directory)
-            .iter()
-            .any(|it| it.file_name().is_some_and(|it| is_data(&it.to_string_lossy())))
-    };
-    !has(&options.data_dir.join(layout::SNAP), server::is_snap_file)
-        && !has(&wal, server::is_wal_file)
+    !has_file(&options.data_dir.join(layout::SNAP), server::is_snap_file)
+        && !has_file(&wal, server::is_wal_file)
+}
+
+fn has_file(directory: &Path, is_match: fn(&str) -> bool) -> bool {
+    let paths = entries(directory);
+    paths.iter().filter_map(|path| path.file_name()).any(|name| is_match(&name.to_string_lossy()))
 }
 
 /// Logs the warnings about a directory that this server has claimed.
@@ -79,9 +79,9 @@ fn data_nearby(data_dir: &Path) -> Option<String> {
     // The path is `member`, or `snap` or `wal` below it.
     let is_member = |path: &&Path| path.join(layout::DATABASE_IN_MEMBER).is_file();
     if let Some(member) = absolute.ancestors().take(2).find(is_member) {
-        return Some(match member.parent().filter(|_| member.ends_with(layout::MEMBER)) {
-            Some(parent) => serve(parent),
-            None => format!(
+        return Some(match member.parent() {
+            Some(parent) if member.ends_with(layout::MEMBER) => serve(parent),
+            _ => format!(
                 "in {}, move snap and wal into a directory named member",
                 quote_path(member)
             ),
@@ -102,15 +102,20 @@ fn data_nearby(data_dir: &Path) -> Option<String> {
     if [GITIGNORE, LOG_FILE].iter().any(|name| data_dir.join(name).exists()) {
         return None;
     }
-    let is_backup = |path: &&PathBuf| match path.extension() {
-        _ if !path.is_file() => false,
-        Some(end) => end == "db" && matches!(Kind::of(path), Ok(Kind::Snapshot(_))),
-        None => path.ends_with(layout::DATABASE_NAME),
-    };
-    let file = quote_path(inside.iter().find(is_backup)?);
+    let file = quote_path(inside.iter().find(|path| is_backup_file(path))?);
     Some(format!(
         "to serve {file}, use --from {file} or `ekutl snapshot restore`, or for a new store, another directory"
     ))
+}
+
+fn is_backup_file(path: &Path) -> bool {
+    if !path.is_file() {
+        return false;
+    }
+    match path.extension() {
+        Some(end) => end == "db" && matches!(Kind::of(path), Ok(Kind::Snapshot(_))),
+        None => path.ends_with(layout::DATABASE_NAME),
+    }
 }
 
 /// Explains why this user cannot write the data, or returns `None` if nothing forbids it.
@@ -128,11 +133,15 @@ pub(super) fn access_hint(
         let denied = rustix::fs::access(existing, Access::WRITE_OK | search).err()?;
         Some((existing.to_owned(), denied))
     })?;
-    let (metadata, user) = (path.metadata().ok()?, rustix::process::geteuid().as_raw());
-    let (owner, mode, path) = (metadata.uid(), metadata.mode() & 0o7777, quote_path(&path));
-    let run_as = match is_container {
-        true => format!("start the container with `--user {owner}`"),
-        false => format!("run ekd as user {owner}"),
+    let metadata = path.metadata().ok()?;
+    let user = rustix::process::geteuid().as_raw();
+    let owner = metadata.uid();
+    let mode = metadata.mode() & 0o7777;
+    let path = quote_path(&path);
+    let run_as = if is_container {
+        format!("start the container with `--user {owner}`")
+    } else {
+        format!("run ekd as user {owner}")
     };
     match errno {
         Errno::ROFS => Some(format!(
@@ -152,7 +161,8 @@ pub(super) fn access_hint(
 
 /// Suggests the flag that takes `path`, if the path exists.
 pub(super) fn suggest_flag(path: &Path) -> Option<String> {
-    let (is_dir, name) = (path.metadata().ok()?.is_dir(), quote_path(path));
+    let is_dir = path.metadata().ok()?.is_dir();
+    let name = quote_path(path);
     Some(if is_dir {
         format!("use `--data-dir {name}`, or `--from {name}` to leave it unchanged")
     } else if is_named_like_seed(path) {

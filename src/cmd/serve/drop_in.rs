@@ -58,7 +58,8 @@ impl DropIn {
 
 /// Applies Bitnami's rule if any of its variables is present: no password needs explicit consent.
 fn root_password(variables: &mut Variables) -> Result<Option<String>, String> {
-    let (password, allow_none) = (take(variables, ROOT_PASSWORD)?, take(variables, ALLOW_NONE)?);
+    let password = take(variables, ROOT_PASSWORD)?;
+    let allow_none = take(variables, ALLOW_NONE)?;
     let is_yes = |text: &str| ["yes", "true", "1"].iter().any(|yes| text.eq_ignore_ascii_case(yes));
     match (password, allow_none) {
         (Some(password), _) if !password.is_empty() => Ok(Some(password)),
@@ -73,7 +74,8 @@ fn root_password(variables: &mut Variables) -> Result<Option<String>, String> {
 /// Removes a variable and returns its value. The file in `NAME_FILE` overrides `NAME`.
 fn take(variables: &mut Variables, name: &str) -> Result<Option<String>, String> {
     let mut remove = |name: &str| variables.extract_if(.., |(own, _)| own == name).last();
-    let (direct, file) = (remove(name), remove(&format!("{name}_FILE")));
+    let direct = remove(name);
+    let file = remove(&format!("{name}_FILE"));
     let Some((_, path)) = file.as_ref().filter(|(_, path)| !path.is_empty()) else {
         let text = direct.or(file).map(|(_, value)| value.into_string()).transpose();
         return text.map_err(|_| format!("{name} is not valid UTF-8"));

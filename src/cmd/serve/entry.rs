@@ -129,7 +129,8 @@ impl Startup<'_> {
         let given = InstanceSpec::given(&flags);
         let (Loaded { mut values, root_password }, memory) = self.load(flags).map_err(reject)?;
         let handover = if detaches { Handover::received().map_err(reject)? } else { None };
-        let remembered = memory.as_ref().and_then(Memory::describe).filter(|_| handover.is_none());
+        let remembered =
+            if handover.is_none() { memory.as_ref().and_then(Memory::describe) } else { None };
         if let Some(flags) = &remembered {
             print_error(&format!("using the remembered settings: {flags}"));
         }
@@ -191,7 +192,9 @@ impl Startup<'_> {
             on_ready,
         };
         let ended = process::run(plan, detached, signals);
-        if let Some(error) = ended.as_ref().err().filter(|_| log.echoes_warnings()) {
+        if let Err(error) = &ended
+            && log.echoes_warnings()
+        {
             log.write_failed_start(&error.diagnostic().to_string());
             return Err(reject(self.explain(error, &values, remembered.is_some())));
         }

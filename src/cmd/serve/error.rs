@@ -125,8 +125,10 @@ impl Error {
         let first: &(dyn std::error::Error + 'static) = self;
         let is_system_error = std::iter::successors(Some(first), |error| error.source())
             .any(|error| error.downcast_ref().and_then(io::Error::raw_os_error).is_some());
+        if is_system_error {
+            return false;
+        }
         match self {
-            _ if is_system_error => false,
             Self::Server(server::Error::Refused(reason)) => !matches!(
                 reason,
                 Refused::Voters { .. }

@@ -188,18 +188,29 @@ pub(super) fn argument(flag: Flag) -> clap::Arg {
 }
 
 fn value_name(flag: Flag) -> &'static str {
+    let is_size = flag.has(Property::Bytes) || flag == Flag::MaxUnpackedSize;
     match flag.kind() {
         Kind::Bool => "BOOL",
         Kind::Duration => "DURATION",
-        _ if flag.has(Property::Bytes) || flag == Flag::MaxUnpackedSize => "SIZE",
+        _ if is_size => "SIZE",
         Kind::Int | Kind::Uint | Kind::Uint32 => "N",
         Kind::Urls | Kind::Origins => "URLS",
         Kind::List | Kind::Gates => "LIST",
-        _ if flag.has(Property::File) => "FILE",
-        _ if flag.has(Property::Directory) => "DIR",
-        _ if flag.has(Property::Backup) || flag == Flag::ArchivePath => "PATH",
-        _ if flag == Flag::MaxArchiveEntries => "N",
-        _ => "TEXT",
+        _ => text_value_name(flag),
+    }
+}
+
+fn text_value_name(flag: Flag) -> &'static str {
+    if flag.has(Property::File) {
+        "FILE"
+    } else if flag.has(Property::Directory) {
+        "DIR"
+    } else if flag.has(Property::Backup) || flag == Flag::ArchivePath {
+        "PATH"
+    } else if flag == Flag::MaxArchiveEntries {
+        "N"
+    } else {
+        "TEXT"
     }
 }
 

@@ -69,17 +69,18 @@ pub(super) fn check(
 
 fn ignored_password(settings: &Settings, applied: Option<&str>) -> Option<String> {
     let file_variable = format!("{ROOT_PASSWORD}_FILE");
-    let name = [&file_variable, ROOT_PASSWORD].into_iter().find(|it| is_given(it))?;
+    let name = [&file_variable, ROOT_PASSWORD].into_iter().find(|name| is_given(name))?;
     // Only the server may read a pipe. It also reports an invalid seed.
     let file = settings.seed.path.as_deref().filter(|path| !is_stream(path));
     let seed = server::read_seed(file, settings.auto_auth, Some(config::variable)).ok()?;
     let Some(seed) = seed.filter(|seed| seed.auth) else {
-        return applied.is_none().then(|| {
-            format!(
-                "{name} is ignored, so the new store would need no login; use the drop-in image, \
+        if applied.is_some() {
+            return None;
+        }
+        return Some(format!(
+            "{name} is ignored, so the new store would need no login; use the drop-in image, \
                  or replace the variable with --auto-auth or with a --seed that defines root"
-            )
-        });
+        ));
     };
     let variable = config::variable(ROOT_PASSWORD);
     let wanted = applied.or(variable.as_ref().and_then(|text| text.to_str()));
@@ -87,9 +88,13 @@ fn ignored_password(settings: &Settings, applied: Option<&str>) -> Option<String
     let seeded = root.and_then(|root| root.password.text());
     // A seed can name the same file in `password-file`.
     let is_in_effect = seeded.is_some() && (seeded == wanted || wanted.is_none());
-    (!is_in_effect).then(|| {
-        format!("{name} is ignored, because --auto-auth or the seed gives root another login; remove one of them")
-    })
+    if is_in_effect {
+        return None;
+    }
+    Some(format!(
+        "{name} is ignored, because --auto-auth or the seed gives root another login; remove one \
+         of them"
+    ))
 }
 
 fn ignored_snapshot(settings: &Settings) -> Option<String> {
@@ -101,12 +106,11 @@ fn ignored_snapshot(settings: &Settings) -> Option<String> {
         }
         None => return None,
     };
-    let advice = match settings.ephemeral {
-        true => "replace --ephemeral with --from FILE".to_owned(),
-        false => {
-            let directory = quote_path(&settings.options.data_dir);
-            format!("first run `ekutl snapshot restore FILE --data-dir {directory}`")
-        }
+    let advice = if settings.ephemeral {
+        "replace --ephemeral with --from FILE".to_owned()
+    } else {
+        let directory = quote_path(&settings.options.data_dir);
+        format!("first run `ekutl snapshot restore FILE --data-dir {directory}`")
     };
     Some(format!(
         "{name} is not supported, so the new store would be empty; {advice}, or remove the variable"

@@ -51,7 +51,8 @@ impl Loader {
         if self.for_command {
             remove_server_variables(&mut variables, &mut values);
         }
-        let drop_in = self.image.is_drop_in.then(|| DropIn::take(&mut variables)).transpose()?;
+        let drop_in =
+            if self.image.is_drop_in { Some(DropIn::take(&mut variables)?) } else { None };
         let mut values = merge(values, variables, &self.image, self)?;
         if self.for_command {
             apply_run_defaults(&mut values);
@@ -86,12 +87,16 @@ fn remove_variables(
     variables: &mut Vec<(OsString, OsString)>,
     flags: impl Iterator<Item = &'static str>,
 ) -> Vec<String> {
-    let names = flags.map(environment::variable);
-    let had_value = |name: &String| {
-        let removed = variables.extract_if(.., |(own, _)| own == name.as_str());
-        removed.filter(|(_, value)| !value.is_empty()).count() > 0
-    };
-    names.filter(had_value).collect()
+    let mut names = Vec::new();
+    for name in flags.map(environment::variable) {
+        let had_value =
+            variables.iter().any(|(own, value)| own == name.as_str() && !value.is_empty());
+        variables.retain(|(own, _)| own != name.as_str());
+        if had_value {
+            names.push(name);
+        }
+    }
+    names
 }
 
 pub(super) fn own_image() -> OwnImage {

@@ -61,33 +61,25 @@ impl Log {
     /// A flag's value is invalid, or a file cannot be opened.
     pub(super) fn new(values: &Values, as_etcd: bool) -> Result<Self, LogError> {
         let terminal = io::stderr().is_terminal() && !as_etcd;
-        let asked =
-            [Flag::LogLevel, Flag::LogFormat, Flag::LogOutputs].map(|flag| values.is_set(flag));
-        let min_level = match log_level(values) {
-            _ if terminal && asked == [false; 3] => Level::WARN,
-            Some(level) => level,
-            None => return Err(LogError::Level(values.text(Flag::LogLevel).to_owned())),
+        let has_log_flag = [Flag::LogLevel, Flag::LogFormat, Flag::LogOutputs]
+            .into_iter()
+            .any(|flag| values.is_set(flag));
+        let min_level = if terminal && !has_log_flag {
+            Level::WARN
+        } else {
+            log_level(values)
+                .ok_or_else(|| LogError::Level(values.text(Flag::LogLevel).to_owned()))?
         };
         check_log(values)?;
         let outputs = log_outputs(values);
-        let form = match values.text(Flag::LogFormat) {
-            "console" => Form::Console,
-            _ if asked[1] || !terminal || !outputs.iter().eq(&["default"]) => Form::Json,
-            _ => Form::Text,
+        let form = if values.text(Flag::LogFormat) == "console" {
+            Form::Console
+        } else if terminal && !values.is_set(Flag::LogFormat) && outputs.iter().eq(&["default"]) {
+            Form::Text
+        } else {
+            Form::Json
         };
-        let open = |output| match output {
-            "default" | "stderr" => Ok(Output::Stderr),
-            "stdout" => Ok(Output::Stdout),
-            // etcd also falls back to stderr if there is no journal.
-            "systemd/journal" => Ok(Output::Stderr),
-            path => {
-                let file = OpenOptions::new().create(true).append(true).open(path);
-                file.map(|file| Output::File(Mutex::new(file))).map_err(|error| {
-                    format!("open sink {path:?}: open {path}: {}", go_error(&error))
-                })
-            }
-        };
-        let outputs = outputs.into_iter().map(open).collect::<Result<_, _>>()?;
+        let outputs = outputs.into_iter().map(open_output).collect::<Result<_, _>>()?;
         Ok(Self { min_level, form, outputs, echoes_warnings: false.into() })
     }
 
@@ -168,6 +160,21 @@ impl Log {
     }
 }
 
+/// Opens one item of `--log-outputs`.
+fn open_output(output: &str) -> Result<Output, String> {
+    match output {
+        "default" | "stderr" => Ok(Output::Stderr),
+        "stdout" => Ok(Output::Stdout),
+        // etcd also falls back to stderr if there is no journal.
+        "systemd/journal" => Ok(Output::Stderr),
+        path => {
+            let file = OpenOptions::new().create(true).append(true).open(path);
+            file.map(|file| Output::File(Mutex::new(file)))
+                .map_err(|error| format!("open sink {path:?}: open {path}: {}", go_error(&error)))
+        }
+    }
+}
+
 pub(super) fn write_stderr(text: &str) {
     // There is nowhere to report a closed stderr.
     let _ = write_whole(io::stderr().lock(), text);
@@ -213,12 +220,15 @@ impl Subscriber for Log {
 
     fn event(&self, event: &Event<'_>) {
         let metadata = event.metadata();
-        let level = match *metadata.level() {
-            _ if metadata.target() == FATAL => "fatal",
-            Level::ERROR => "error",
-            Level::WARN => "warn",
-            Level::INFO => "info",
-            _ => "debug",
+        let level = if metadata.target() == FATAL {
+            "fatal"
+        } else {
+            match *metadata.level() {
+                Level::ERROR => "error",
+                Level::WARN => "warn",
+                Level::INFO => "info",
+                _ => "debug",
+            }
         };
         let caller = metadata.file().zip(metadata.line());
         let text = |form| {

@@ -3,6 +3,7 @@
 //! The log messages and their order are etcd's, because test harnesses wait for them.
 
 use std::ffi::OsString;
+use std::path::Path;
 use std::sync::Arc;
 use std::sync::mpsc::{self, Receiver, RecvTimeoutError, Sender};
 use std::time::{Duration, Instant};
@@ -80,13 +81,17 @@ pub(super) fn run(
     let (mut files, bound) = ClaimedFiles::claim(&mut plan.settings, detached, plan.mode)?;
     let server = start(&plan, &files, bound, signals)?;
     // From here on, the server must stop before its files are removed.
-    let ended = report_ready(&plan, &mut files, &server, started)
-        .inspect_err(|_| {
-            if let Some(memory) = plan.memory.as_ref().filter(|_| server.is_created) {
+    let ended = match report_ready(&plan, &mut files, &server, started) {
+        Ok(()) => wait(&plan, &mut files, &server),
+        Err(error) => {
+            if server.is_created
+                && let Some(memory) = &plan.memory
+            {
                 memory.save_creation(&plan.settings);
             }
-        })
-        .and_then(|()| wait(&plan, &mut files, &server));
+            Err(error)
+        }
+    };
     stop(&plan.settings, files, server, ended)
 }
 
@@ -96,28 +101,23 @@ fn start(
     Bound { sockets, endpoint }: Bound,
     signals: SigSet,
 ) -> Result<Serving, Error> {
-    let (settings, mode) = (&plan.settings, plan.mode);
-    let (root, temporary) =
-        (files.root(settings), files.temporary.as_ref().map(TemporaryDir::path));
+    let settings = &plan.settings;
+    let mode = plan.mode;
+    let root = files.root(settings);
+    let temporary = files.temporary.as_ref().map(TemporaryDir::path);
     if root.is_file() {
         return Err(Error::NotDirectory(root.to_owned()));
     }
     log_start(settings);
-    let (data_dir, wal_dir) = (&settings.options.data_dir, settings.options.wal_dir.as_deref());
+    let data_dir = &settings.options.data_dir;
+    let wal_dir = settings.options.wal_dir.as_deref();
     data_dir::check(data_dir);
-    let explain = |error: Error| match data_dir::access_hint(
-        data_dir,
-        wal_dir,
-        Volumes::read(false).is_container,
-    ) {
-        Some(hint) => Error::Unwritable { message: error.to_string(), hint },
-        None => error,
-    };
+    let explain = |error: Error| with_access_hint(error, data_dir, wal_dir);
 
     let (sender, events) = mpsc::channel();
     let startup = signals::forward(signals, sender.clone(), temporary).map_err(Error::Thread)?;
     // Temporary data is elsewhere, in a directory that no other server can get.
-    let guard = files.directory().filter(|_| temporary.is_none());
+    let guard = if temporary.is_none() { files.directory() } else { None };
     let is_new_store = temporary.is_none() && !data_dir::has_store(data_dir);
     let is_created = data_dir::is_unused(&settings.options);
     // An unusable certificate must not leave a seeded store behind.
@@ -138,13 +138,13 @@ fn start(
     launch.builder.request_sink.clone_from(&plan.request_sink);
     let is_stored = temporary.is_none() && !is_new_store;
     // `ekd env` needs the password of an earlier `--auto-auth`.
-    let needs_login = settings.auto_auth || guard.is_some() && mode == Mode::Native;
-    let password = match password {
-        _ if !launch.node.auth_enabled() => Ok(None),
-        seeded if is_stored && (needs_login || seeded.is_some()) => {
-            store::stored_login(settings, &launch.node, seeded, plan.command.is_some(), mode)
-        }
-        seeded => Ok(seeded),
+    let needs_login = settings.auto_auth || (guard.is_some() && mode == Mode::Native);
+    let password = if !launch.node.auth_enabled() {
+        Ok(None)
+    } else if is_stored && (needs_login || password.is_some()) {
+        store::stored_login(settings, &launch.node, password, plan.command.is_some(), mode)
+    } else {
+        Ok(password)
     };
     let password = match password {
         Ok(password) => password,
@@ -182,6 +182,14 @@ fn start(
     })
 }
 
+/// Adds a hint to `error` if this user cannot write to the data.
+fn with_access_hint(error: Error, data_dir: &Path, wal_dir: Option<&Path>) -> Error {
+    match data_dir::access_hint(data_dir, wal_dir, Volumes::read(false).is_container) {
+        Some(hint) => Error::Unwritable { message: error.to_string(), hint },
+        None => error,
+    }
+}
+
 fn report_ready(
     plan: &Plan<'_>,
     files: &mut ClaimedFiles,
@@ -195,7 +203,8 @@ fn report_ready(
     if let Some(file) = &mut files.ready_file {
         file.write(endpoint)?;
     }
-    let (source, exports) = (plan.settings.source(), credentials.exports(endpoint));
+    let source = plan.settings.source();
+    let exports = credentials.exports(endpoint);
     ready::announce(endpoint, &source, &exports, *revision, started.elapsed(), plan.quiet);
     if plan.settings.backup.is_some() && !plan.quiet {
         ready::note_discarded_writes();
@@ -257,7 +266,7 @@ fn stop(
         Ok(ended) => stopped.is_err() || ended.is_none(),
         Err(error) => matches!(error, Error::DirectoryLost),
     };
-    if let Some(detached) = files.detached.as_mut().filter(|_| has_failed) {
+    if has_failed && let Some(detached) = &mut files.detached {
         detached.keep_log();
     }
     let ended = ended?;

@@ -46,10 +46,10 @@ impl SeedFile {
 
     /// Names the variable, because the command line does not show it.
     pub(super) fn error(&self, message: String) -> Error {
-        Error::Seed(match self.is_from_variable {
-            true => format!("{}: {message}", own_variables::SEED),
-            false => message,
-        })
+        if self.is_from_variable {
+            return Error::Seed(format!("{}: {message}", own_variables::SEED));
+        }
+        Error::Seed(message)
     }
 }
 

@@ -65,11 +65,9 @@ pub(super) fn forward(
         while let Ok((signal, from_terminal)) = source.next() {
             let starting = starting.lock().unwrap_or_else(PoisonError::into_inner);
             if *starting {
-                // The main thread may still be creating files.
-                while temporary.as_ref().is_some_and(|path| {
-                    let removed = std::fs::remove_dir_all(path);
-                    removed.is_err_and(|error| error.kind() == io::ErrorKind::DirectoryNotEmpty)
-                }) {}
+                if let Some(path) = &temporary {
+                    remove_during_startup(path);
+                }
                 die_by(signal);
             }
             if events.send(Event::Signal { signal, from_terminal }).is_err() {
@@ -79,6 +77,16 @@ pub(super) fn forward(
     };
     std::thread::Builder::new().name("signals".to_owned()).spawn(wait)?;
     Ok(guard)
+}
+
+/// Repeats the removal while the directory is not empty, because the main thread may still be
+/// creating files.
+fn remove_during_startup(directory: &Path) {
+    while let Err(error) = std::fs::remove_dir_all(directory) {
+        if error.kind() != io::ErrorKind::DirectoryNotEmpty {
+            break;
+        }
+    }
 }
 
 /// Terminates the process with `signal`, as etcd does. PID 1 cannot, and exits with status 0.

@@ -53,11 +53,9 @@ pub(super) fn load_tls(
     root: &Path,
     mode: Mode,
 ) -> Result<Option<TlsListener>, Error> {
-    let load = |tls: &TlsSettings| {
-        let generated = tls.generated_directory(root).filter(|_| mode == Mode::Native);
-        tls.load(root).map_err(|error| Error::from_tls(error, generated))
-    };
-    settings.tls.as_ref().map(load).transpose()
+    let Some(tls) = &settings.tls else { return Ok(None) };
+    let generated = if mode == Mode::Native { tls.generated_directory(root) } else { None };
+    tls.load(root).map(Some).map_err(|error| Error::from_tls(error, generated))
 }
 
 /// Applies `--seed` and `--auto-auth`. Returns root's password, if it is known.
@@ -66,7 +64,8 @@ pub(super) fn seed(
     guard: Option<&Arc<OwnedDirectory>>,
     mode: Mode,
 ) -> Result<Option<String>, Error> {
-    let (file, has_store) = (&settings.seed, data_dir::has_store(&settings.options.data_dir));
+    let file = &settings.seed;
+    let has_store = data_dir::has_store(&settings.options.data_dir);
     let inherited = settings.inherited_password.as_ref().map(|password| password.0.as_str());
     if settings.is_restart && has_store {
         // The seed may be gone, or have another password by now.

@@ -74,11 +74,11 @@ impl Volumes {
         may_be_another_store: bool,
         values: &mut Values,
     ) {
-        let (data_dir, wal_dir) =
-            (resolve(&options.data_dir), options.wal_dir.as_deref().map(resolve));
+        let data_dir = resolve(&options.data_dir);
+        let wal_dir = options.wal_dir.as_deref().map(resolve);
         let is_used = |volume: &Path| {
             data_dir.starts_with(volume)
-                || wal_dir.as_ref().is_some_and(|it| it.starts_with(volume))
+                || wal_dir.as_ref().is_some_and(|wal| wal.starts_with(volume))
         };
         let usual = USUAL_PATHS.iter().map(Path::new);
         for volume in usual.filter(|path| self.mount_points.iter().any(|point| point == path)) {
@@ -106,9 +106,10 @@ impl Volumes {
                 volume.display(),
                 quote_path(&path)
             );
-            match is_certain {
-                true => values.ignored.push(Ignored { text, harm: Harm::NewStore }),
-                false => values.warn(text),
+            if is_certain {
+                values.ignored.push(Ignored { text, harm: Harm::NewStore });
+            } else {
+                values.warn(text);
             }
         }
     }

@@ -46,20 +46,26 @@ impl InstanceLogin {
         if own == Some(RootLogin::of(&backup.auth().state())) {
             return Ok(None);
         }
-        let text = match (needs_login, &self.password) {
-            (true, Some(_)) => {
-                let text = "root has another password in the backup, so the instance's login would not work";
-                let hint = "`ekutl auth reset-root BACKUP --out FILE` writes a copy with a password of your choice";
-                return Err(Diagnostic::new(text).hint(hint).to_string());
+        if needs_login && self.password.is_some() {
+            let text =
+                "root has another password in the backup, so the instance's login would not work";
+            let hint = "`ekutl auth reset-root BACKUP --out FILE` writes a copy with a password of your choice";
+            return Err(Diagnostic::new(text).hint(hint).to_string());
+        }
+        if self.is_forced {
+            return Ok(None);
+        }
+        let text = if needs_login {
+            if has_certificate {
+                return Ok(None);
             }
-            _ if self.is_forced => return Ok(None),
-            (true, None) if has_certificate => return Ok(None),
-            (true, None) => "the backup needs a login, and ekd cannot confirm that you have it",
+            "the backup needs a login, and ekd cannot confirm that you have it"
+        } else {
             // A damaged store must not block its own replacement.
-            (false, None) if own.is_none() => return Ok(None),
-            (false, _) => {
-                "the backup has authentication disabled, so the instance would lose its login"
+            if self.password.is_none() && own.is_none() {
+                return Ok(None);
             }
+            "the backup has authentication disabled, so the instance would lose its login"
         };
         Err(Diagnostic::new(text).hint("to load it anyway, add --force").to_string())
     }

@@ -55,7 +55,8 @@ impl Claim {
     /// Waits for a server that is starting or stopping. Only `ekd start` accepts a ready one.
     pub(super) fn acquire(values: &Values, launcher: &Launcher) -> Result<Claimed, Error> {
         let is_start = launcher.is_start;
-        let (directory, is_temporary) = (values.data_dir(), values.is_temporary());
+        let directory = values.data_dir();
+        let is_temporary = values.is_temporary();
         let flags = SettingMap::effective(values);
         let is_new_directory = !directory.exists();
         check_backup(values, &directory)?;
@@ -180,11 +181,13 @@ impl Drop for Claim {
 fn check_current(values: &Values, record: &Record) -> Result<(), Error> {
     let Some(input) = values.path(Flag::From) else { return Ok(()) };
     let reason = match (&record.input_version, input_version(values)) {
-        (Some(loaded), Some(current)) if !is_stream(&input) => match *loaded == current {
-            true => return Ok(()),
+        (Some(loaded), Some(current)) if !is_stream(&input) => {
+            if *loaded == current {
+                return Ok(());
+            }
             // The version includes the ctime, which `chmod` also sets.
-            false => "may have changed since",
-        },
+            "may have changed since"
+        }
         // Nothing shows that a pipe or a URL still has the same data.
         _ => "can have other data by now",
     };
@@ -261,7 +264,8 @@ pub(super) fn lock_directory(directory: &Path, fsync: bool) -> Result<Option<Fil
 
 /// Opens a file for appending. If root creates it, it belongs to the owner of the directory.
 pub(super) fn open_private(directory: &Path, name: &str) -> io::Result<File> {
-    let (path, mut options) = (directory.join(name), File::options());
+    let path = directory.join(name);
+    let mut options = File::options();
     options.append(true).mode(AtomicFile::PRIVATE).custom_flags(nix::libc::O_NOFOLLOW);
     let file = match options.clone().create_new(true).open(&path) {
         Err(error) if error.kind() == ErrorKind::AlreadyExists => return options.open(&path),

@@ -132,8 +132,12 @@ impl Detached {
         }
         let files = log_outputs(values).into_iter().filter(|output| !STREAMS.contains(output));
         let mut log_files: Vec<_> = files.map(str::to_owned).collect();
-        let (mut temporary_log, mut own_log) = (None, None);
-        if let Some(claim) = claim.as_ref().filter(|_| is_start && log_files.is_empty()) {
+        let mut temporary_log = None;
+        let mut own_log = None;
+        if let Some(claim) = &claim
+            && is_start
+            && log_files.is_empty()
+        {
             let (path, file) = claim.open_log().map_err(|error| error.to_string())?;
             log_files.push(path.display().to_string());
             own_log = Some(file);
@@ -145,7 +149,8 @@ impl Detached {
             })?;
             log_files.push(file.path().display().to_string());
             let (file, path) = file.into_parts();
-            (own_log, temporary_log) = (Some(file), Some(path));
+            own_log = Some(file);
+            temporary_log = Some(path);
         }
         // The flag cannot name a path with a comma, so `attach` passes the open file instead.
         let outputs = if own_log.is_some() { "/dev/null".to_owned() } else { log_files.join(",") };
@@ -194,8 +199,8 @@ impl Detached {
         settings: &Settings,
     ) -> io::Result<()> {
         let mut launcher = File::from(io::stdout().as_fd().try_clone_to_owned()?);
-        let (null, log_file) =
-            (File::open("/dev/null")?, OpenOptions::new().append(true).open(&self.log_files[0])?);
+        let null = File::open("/dev/null")?;
+        let log_file = OpenOptions::new().append(true).open(&self.log_files[0])?;
         rustix::process::setsid()?;
         if let Some(claim) = &mut self.claim {
             claim.update_index();
@@ -205,12 +210,14 @@ impl Detached {
             let urls = settings.listen_urls();
             claim.publish(endpoint, &self.log_files[0], variables, spec, handover, urls)?;
         }
-        let (files, exports) = match self.is_restart {
+        let (files, exports) = if self.is_restart {
             // The user can be in another directory, and has the variables already.
-            true => (self.log_files.iter().map(absolute).collect(), String::new()),
-            false => (self.log_files.clone(), credentials.exports(endpoint)),
+            (self.log_files.iter().map(absolute).collect(), String::new())
+        } else {
+            (self.log_files.clone(), credentials.exports(endpoint))
         };
-        let (pid, files) = (std::process::id(), log::escape_log_line(&files.join(", ")));
+        let pid = std::process::id();
+        let files = log::escape_log_line(&files.join(", "));
         log::write_stderr(&format!("ekd: process {pid} logs to {files}\n{exports}"));
         log.echo_warnings(false);
         dup2_stdin(&null)?;

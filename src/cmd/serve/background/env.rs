@@ -110,9 +110,10 @@ impl Variables {
                 (EnvCall { depth, directory }, last)
             }
         };
+        let unsaved = |name: &str| if names.contains(name) { config::variable(name) } else { None };
         if script.can_copy() {
             names.iter().for_each(|name| script.copy(name, &saved_name(call.depth, name)));
-        } else if selects_cluster(|name| config::variable(name).filter(|_| names.contains(name))) {
+        } else if selects_cluster(unsaved) {
             for (name, value) in unreachable(NOT_SAVED, previous.as_ref()) {
                 script.set(&saved_name(call.depth, name), &value)?;
             }

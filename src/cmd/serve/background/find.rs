@@ -34,7 +34,11 @@ pub(super) fn attempts(timeout: Duration) -> impl Iterator<Item = ()> {
     let begun = Instant::now();
     let pause = move || {
         let waited = begun.elapsed();
-        (waited < timeout).then(|| std::thread::sleep((waited / 10).clamp(MIN_PAUSE, MAX_PAUSE)))
+        if waited >= timeout {
+            return None;
+        }
+        std::thread::sleep((waited / 10).clamp(MIN_PAUSE, MAX_PAUSE));
+        Some(())
     };
     std::iter::once(()).chain(std::iter::from_fn(pause))
 }

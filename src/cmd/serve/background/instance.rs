@@ -144,8 +144,11 @@ impl Instance {
         if let Some(previous) = &previous {
             self.generated.extend(previous.generated.iter().cloned());
         }
-        if let Some(previous) = previous.as_ref().filter(|_| new_stores.is_empty()) {
-            (self.created, self.members) = (previous.created.clone(), previous.members.clone());
+        if let Some(previous) = &previous
+            && new_stores.is_empty()
+        {
+            self.created.clone_from(&previous.created);
+            self.members.clone_from(&previous.members);
             self.seed.clone_from(&previous.seed);
             // The user can delete the old store, which is the only sign of the restore.
             if previous.is_restored(directory) {
@@ -229,11 +232,12 @@ pub(in crate::cmd::serve) fn add_cluster_store(
     store: &Path,
     since: SystemTime,
 ) -> io::Result<()> {
-    let born = store.join(layout::SNAP).metadata().and_then(|it| it.created());
+    let born = store.join(layout::SNAP).metadata().and_then(|metadata| metadata.created());
     let is_new = born.is_ok_and(|born| born >= since) && store.join(layout::WAL).exists();
-    let Some(mut instance) = Instance::read_trusted(directory).filter(|_| is_new) else {
+    if !is_new {
         return Ok(());
-    };
+    }
+    let Some(mut instance) = Instance::read_trusted(directory) else { return Ok(()) };
     instance.add_store(store)?;
     instance.write(directory).map(Unsynced::sync)
 }

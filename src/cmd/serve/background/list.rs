@@ -87,7 +87,8 @@ pub(super) fn list(format: &str) -> Result<Exit, Error> {
             Vec::from_iter(rows.iter().map(|it| format!("{}\n", serde_json::json!(it)))).concat()
         }
         _ => {
-            let (mut text, rows) = (Vec::new(), Vec::from_iter(rows.into_iter().map(Row::cells)));
+            let mut text = Vec::new();
+            let rows = Vec::from_iter(rows.into_iter().map(Row::cells));
             table::borderless(
                 &mut text,
                 &["NAME", "KIND", "STATE", "ENDPOINT", "DIRECTORY"],

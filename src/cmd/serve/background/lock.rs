@@ -37,8 +37,10 @@ pub(super) fn holder(file: &File) -> io::Result<Option<Holder>> {
         l_pid: 0,
     };
     fcntl(file, FcntlArg::F_GETLK(&mut lock))?;
+    if i64::from(lock.l_type) == i64::from(libc::F_UNLCK) {
+        return Ok(None);
+    }
     Ok(match lock.l_pid {
-        _ if i64::from(lock.l_type) == i64::from(libc::F_UNLCK) => None,
         pid @ 1.. => Some(Holder::Process(Pid::from_raw(pid))),
         _ => Some(Holder::Unknown),
     })

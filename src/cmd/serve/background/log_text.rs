@@ -18,7 +18,9 @@ pub(super) fn readable(line: &str) -> String {
 fn from_json(line: &str) -> Option<String> {
     let mut fields: Fields = serde_json::from_str(line).ok()?;
     let mut take = |name| Some(escape_log_line(fields.shift_remove(name)?.as_str()?));
-    let (stamp, level, message) = (take("ts")?, take("level")?, take("msg")?);
+    let stamp = take("ts")?;
+    let level = take("level")?;
+    let message = take("msg")?;
     fields.shift_remove("caller");
     // Unlike a terminal's output, a log can span days.
     let time = stamp.get(.."2026-01-02T15:04:05.000".len())?.replace('T', " ");

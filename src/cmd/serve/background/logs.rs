@@ -34,9 +34,10 @@ pub(super) fn logs(directory: &Path, lines: u64, follows: bool) -> Result<Exit, 
         write_stderr(&format!("{}\n", Diagnostic::lone_note(note)));
     }
     let mut out = Output::stdout();
-    let printed = match follows {
-        true => follow(directory, path.clone(), log, &mut out),
-        false => log.print_rest(&mut out),
+    let printed = if follows {
+        follow(directory, path.clone(), log, &mut out)
+    } else {
+        log.print_rest(&mut out)
     };
     match printed {
         Err(error) if error.kind() != ErrorKind::BrokenPipe => Err(at(&path)(error)),
@@ -107,12 +108,15 @@ struct OpenLog {
 impl OpenLog {
     /// Returns `None` unless `path` is a regular file. Reading a pipe would take lines from its reader.
     fn open(path: &Path) -> io::Result<Option<Self>> {
-        let opened =
-            path.metadata().and_then(|it| it.is_file().then(|| File::open(path)).transpose());
+        let opened = match path.metadata() {
+            Ok(metadata) if !metadata.is_file() => return Ok(None),
+            Ok(_) => File::open(path),
+            Err(error) => Err(error),
+        };
         let file = match opened {
-            Ok(Some(file)) => file,
-            Err(error) if error.kind() != ErrorKind::NotFound => return Err(error),
-            _ => return Ok(None),
+            Ok(file) => file,
+            Err(error) if error.kind() == ErrorKind::NotFound => return Ok(None),
+            Err(error) => return Err(error),
         };
         let metadata = file.metadata()?;
         Ok(Some(Self {
@@ -174,13 +178,16 @@ fn start_of_last(file: &File, lines: u64) -> io::Result<u64> {
         return Ok(length);
     }
     // The last byte ends the last line, whether or not it is a newline.
-    let (mut end, mut remaining) = (length.saturating_sub(1), lines);
+    let mut end = length.saturating_sub(1);
+    let mut remaining = lines;
     while end > 0 {
         let start = end.saturating_sub(CHUNK);
         let mut chunk = vec![0; usize::try_from(end - start).map_err(io::Error::other)?];
         file.read_exact_at(&mut chunk, start)?;
         for (offset, byte) in (start..end).rev().zip(chunk.iter().rev()) {
-            remaining -= u64::from(*byte == b'\n');
+            if *byte == b'\n' {
+                remaining -= 1;
+            }
             if remaining == 0 {
                 return Ok(offset + 1);
             }

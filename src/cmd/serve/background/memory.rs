@@ -110,7 +110,7 @@ impl Memory {
         let is_used =
             |&(flag, value): &(Flag, &str)| flag != Flag::Seed || !is_stream(value.as_ref());
         let flags = Vec::from_iter(self.recalled.iter().filter(is_used).map(describe));
-        (!flags.is_empty()).then(|| flags.join(" "))
+        if flags.is_empty() { None } else { Some(flags.join(" ")) }
     }
 
     /// Keeps the ports that the system has chosen. A user who asks again for any free port gets
@@ -168,8 +168,11 @@ impl Memory {
 fn generated(settings: &Settings, is_created: bool) -> BTreeSet<String> {
     let certificates = settings.tls.as_ref().and_then(|tls| tls.generated_directory(Path::new("")));
     let is_seeded = is_created && (settings.auto_auth || settings.seed.path.is_some());
-    let paths = certificates.into_iter().chain(is_seeded.then(|| PASSWORD_FILE.into()));
-    paths.map(|path| path.display().to_string()).collect()
+    let mut paths = Vec::from_iter(certificates);
+    if is_seeded {
+        paths.push(PASSWORD_FILE.into());
+    }
+    paths.iter().map(|path| path.display().to_string()).collect()
 }
 
 /// Returns the last start in `directory`.
@@ -206,7 +209,7 @@ pub(super) fn relocated(mut last: Instance, directory: &Path) -> Instance {
         let is_shared = |own: &str| {
             last.wal_dir
                 .as_ref()
-                .is_some_and(|it| is_same_path(&working_dir.join(own), it.as_ref()))
+                .is_some_and(|wal| is_same_path(&working_dir.join(own), wal.as_ref()))
         };
         last.spec.settings.retain(|flag, value| flag != Flag::WalDir || !is_shared(value));
     }

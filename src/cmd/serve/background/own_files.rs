@@ -148,10 +148,10 @@ impl OwnFiles {
             directory.join(PASSWORD_FILE),
         ];
         let is_generated = |file: &&PathBuf| {
-            instance.generated.iter().any(|it| file.starts_with(directory.join(it)))
+            instance.generated.iter().any(|path| file.starts_with(directory.join(path)))
         };
         for file in files.iter().filter(is_generated) {
-            let chain = Vec::from_iter(file.ancestors().take_while(|it| *it != directory));
+            let chain = Vec::from_iter(file.ancestors().take_while(|path| *path != directory));
             if chain[1..].iter().all(|parent| parent.is_dir() && !parent.is_symlink()) {
                 self.paths.extend(chain.into_iter().map(Path::to_owned));
             }

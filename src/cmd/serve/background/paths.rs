@@ -33,9 +33,11 @@ pub(super) fn map_paths(flag: Flag, value: &str, map: impl Fn(&str) -> String) -
     };
     let map_item = |item: &str| {
         let found = prefixes.iter().find_map(|prefix| Some((prefix, item.strip_prefix(prefix)?)));
-        match found.filter(|(_, path)| !path.is_empty() && !STREAMS.contains(path)) {
-            Some((prefix, path)) => format!("{prefix}{}", map(path)),
-            None => item.to_owned(),
+        match found {
+            Some((prefix, path)) if !path.is_empty() && !STREAMS.contains(&path) => {
+                format!("{prefix}{}", map(path))
+            }
+            _ => item.to_owned(),
         }
     };
     Vec::from_iter(value.split(',').map(map_item)).join(",")
@@ -50,7 +52,8 @@ pub(super) struct Relocation {
 impl Relocation {
     /// Returns `None` if `directory` still has the `recorded` canonical path.
     pub(super) fn new(recorded: &str, directory: &Path) -> Option<Self> {
-        let (mut old, mut new) = (PathBuf::from(recorded), directory.canonicalize().ok()?);
+        let mut old = PathBuf::from(recorded);
+        let mut new = directory.canonicalize().ok()?;
         if old == new || !old.is_absolute() {
             return None;
         }

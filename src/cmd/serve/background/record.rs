@@ -125,8 +125,9 @@ pub(super) fn input_version(values: &Values) -> Option<String> {
     if is_stream(&seed) {
         return None;
     }
-    let (mut file, mut hash, mut buffer) =
-        (File::open(seed).ok()?, Sha256::new(), vec![0; 1 << 16]);
+    let mut file = File::open(seed).ok()?;
+    let mut hash = Sha256::new();
+    let mut buffer = vec![0; 1 << 16];
     while let length @ 1.. = file.read(&mut buffer).ok()? {
         hash.update(&buffer[..length]);
     }
@@ -139,7 +140,8 @@ fn backup_version(path: &Path) -> Option<String> {
     /// Keeps the start quick. A file in `member/snap` has the depth 3.
     const MAX_DEPTH: usize = 4;
     let root = path.canonicalize().ok().filter(|it| it.is_file() || it.is_dir())?;
-    let (mut bytes, mut newest) = (0_u64, (0, 0));
+    let mut bytes = 0_u64;
+    let mut newest = (0, 0);
     // An entry can vanish while a recorder writes the backup.
     let entries = WalkDir::new(root).max_depth(MAX_DEPTH).into_iter().flatten();
     for file in entries.filter_map(|it| it.metadata().ok()).filter(fs::Metadata::is_file) {

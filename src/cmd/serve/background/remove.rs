@@ -44,7 +44,8 @@ pub(super) fn reject_link(directory: &Path) -> Result<PathBuf, Error> {
 
 pub(super) fn remove(directory: &Path, consent: Consent) -> Result<Exit, Error> {
     let directory = &reject_link(directory)?;
-    let (name, names) = (directory.display(), names_in(directory)?);
+    let name = directory.display();
+    let names = names_in(directory)?;
     if names.is_empty() {
         let text = format!("there is no instance in {name}");
         print_error(&Diagnostic::new(text).hints(neighbors::hints(directory)).to_string());
@@ -55,7 +56,8 @@ pub(super) fn remove(directory: &Path, consent: Consent) -> Result<Exit, Error> 
     if Server::in_directory(directory)?.is_some() && Record::last(directory).is_none() {
         ready_server(directory)?;
     }
-    let (server, record) = (Server::of_instance(directory)?, Record::last(directory));
+    let server = Server::of_instance(directory)?;
+    let record = Record::last(directory);
     // A script that removed its temporary server this way would delete the stored instance whenever
     // that server had failed to start.
     if record.is_some_and(|record| record.is_temporary) && has(layout::MEMBER) {
@@ -84,10 +86,11 @@ pub(super) fn remove(directory: &Path, consent: Consent) -> Result<Exit, Error> 
     if !kept.is_empty() && likely_mistake(directory).is_some() {
         open_private(directory, LOG_FILE).map_err(at(directory))?;
     }
-    print_error(&match kept.is_empty() {
-        true => format!("removed {name}"),
-        false => format!("removed the instance in {name}, and kept {}", kept.join(", ")),
-    });
+    if kept.is_empty() {
+        print_error(&format!("removed {name}"));
+    } else {
+        print_error(&format!("removed the instance in {name}, and kept {}", kept.join(", ")));
+    }
     Ok(Exit::Success)
 }
 
@@ -114,8 +117,11 @@ fn delete(directory: &Path, consent: Consent) -> Result<(), Error> {
     let _lock = lock_directory(directory, false)?.ok_or(Error::Unsettled(directory.to_owned()))?;
     // The files may have changed during the question.
     let deleted = OwnFiles::find(directory, consent).and_then(|files| {
-        let cluster_lock = files.is_cluster.then(|| local_cluster::lock(directory)).transpose();
-        let _cluster_lock = cluster_lock.map_err(|error| Error::Flags(error.to_string()))?;
+        let _cluster_lock = if files.is_cluster {
+            Some(local_cluster::lock(directory).map_err(|error| Error::Flags(error.to_string()))?)
+        } else {
+            None
+        };
         check_unused(&files)?;
         files.delete()
     });

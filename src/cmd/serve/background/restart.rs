@@ -178,7 +178,8 @@ pub(super) fn restart(directory: &Path, args: &[OsString], flags: &Values) -> Re
     if let Some(backup) = flags.path(Flag::From)
         && record.flags.get(Flag::From).is_none()
     {
-        let (directory, backup) = (quote_path(directory), quote_path(&backup));
+        let directory = quote_path(directory);
+        let backup = quote_path(&backup);
         let hint =
             format!("to replace its data, run `ekd reset --data-dir {directory} --from {backup}`");
         let refusal = Diagnostic::new("a restart cannot give an instance a backup").hint(hint);

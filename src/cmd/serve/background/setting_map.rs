@@ -97,13 +97,14 @@ impl SettingMap {
 
     /// Stores the settings in `flags`, and returns which they are.
     pub(super) fn apply(&self, flags: &mut Values) -> Result<Vec<Flag>, String> {
-        let apply = |(name, value): (&String, &String)| {
+        let mut applied = Vec::new();
+        for (name, value) in &self.0 {
             let flag = Flag::from_name(name)
                 .ok_or_else(|| format!("--{name} is not a flag of this ekd"))?;
             flags.set(flag, value).map_err(|error| format!("--{name}: {error}"))?;
-            Ok(flag)
-        };
-        self.0.iter().map(apply).collect()
+            applied.push(flag);
+        }
+        Ok(applied)
     }
 
     pub(super) fn to_args(&self) -> impl Iterator<Item = String> {
@@ -134,8 +135,10 @@ impl SettingMap {
 
 fn normalize(flag: Flag, values: &Values) -> String {
     let text = values.text(flag);
+    if text.is_empty() {
+        return String::new();
+    }
     match flag.kind() {
-        _ if text.is_empty() => String::new(),
         Kind::Bool => values.boolean(flag).to_string(),
         Kind::Duration => format!("{:?}", values.duration(flag)),
         _ => map_paths(flag, text, |path| absolute(path)),

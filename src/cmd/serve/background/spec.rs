@@ -98,10 +98,14 @@ impl InstanceSpec {
         static LOGIN: LazyLock<Regex> =
             LazyLock::new(|| Regex::new("(https?://)[^/,]*@").expect("the pattern is valid"));
         let has_config_file = self.settings.has(Flag::ConfigFile);
-        self.settings.retain(|flag, _| match flag {
-            Flag::ConfigFile => true,
-            _ if flag.has(Property::Selector) || flag.has(Property::OneRun) => false,
-            _ => !has_config_file || flag.support() == Support::Own,
+        self.settings.retain(|flag, _| {
+            if flag == Flag::ConfigFile {
+                return true;
+            }
+            if flag.has(Property::Selector) || flag.has(Property::OneRun) {
+                return false;
+            }
+            !has_config_file || flag.support() == Support::Own
         });
         self.settings.map_values(|_, value| LOGIN.replace_all(value, "$1").into_owned());
         self

@@ -141,10 +141,13 @@ pub(super) fn stale_shell_note(endpoint: &str) -> Option<Diagnostic> {
         return None;
     }
     let note = Diagnostic::lone_note(format!("{ENDPOINTS} still points at this server"));
-    Some(match LocalServer::from_environment().has_set(ENDPOINTS) {
-        true if !is_pinned() => note.hint(format!("run `{UNDO_COMMAND}`")),
-        false if config::variable(OWN_ENDPOINT).is_none() => note.hint(unset_hint(&[ENDPOINTS])),
-        // This shell had another local server, and `unset` would lead past it to a real cluster.
-        _ => note,
-    })
+    let is_set_by_ekd = LocalServer::from_environment().has_set(ENDPOINTS);
+    if is_set_by_ekd && !is_pinned() {
+        return Some(note.hint(format!("run `{UNDO_COMMAND}`")));
+    }
+    if !is_set_by_ekd && config::variable(OWN_ENDPOINT).is_none() {
+        return Some(note.hint(unset_hint(&[ENDPOINTS])));
+    }
+    // This shell had another local server, and `unset` would lead past it to a real cluster.
+    Some(note)
 }

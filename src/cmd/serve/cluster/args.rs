@@ -79,12 +79,13 @@ fn parse(args: &[OsString]) -> Result<Invocation<'_>, String> {
         }
         // An unknown flag is assumed to take a value, unless another flag follows it.
         let kind = Flag::from_name(name).map(Flag::kind);
+        let is_complete = arg.contains('=') || name == "no-wait";
         let takes = |next: &OsString| match kind {
-            _ if arg.contains('=') || name == "no-wait" => false,
             Some(kind) => kind != Kind::Bool && next != "--",
             None => !next.as_encoded_bytes().starts_with(b"-"),
         };
-        let next = rest.next_if(|(_, next)| takes(next)).map(|(_, next)| text(next)).transpose()?;
+        let next = rest.next_if(|(_, next)| !is_complete && takes(next));
+        let next = next.map(|(_, next)| text(next)).transpose()?;
         let words: Vec<_> = std::iter::once(arg.clone()).chain(next).collect();
         let value = || {
             let value = local_cluster::flags::value(&words, name).filter(|value| !value.is_empty());

@@ -113,27 +113,18 @@ fn render(request: &Request, reply: &Reply, is_json: bool) -> io::Result<String>
         Action::Heal => "healed",
     };
     let names = if reply.affected.is_empty() { "no member" } else { &reply.affected.join(", ") };
+    // Without the wait, the leader may be about to change.
+    if !request.wait {
+        return Ok(format!("{done} {names}\n"));
+    }
     Ok(match &reply.status.leader {
-        // Without the wait, the leader may be about to change.
-        _ if !request.wait => format!("{done} {names}\n"),
         Some(leader) => format!("{done} {names}; the leader is {leader}\n"),
         None => format!("{done} {names}; the cluster has no leader\n"),
     })
 }
 
 fn render_status(status: &Status) -> io::Result<String> {
-    let row = |member: &MemberStatus| {
-        let isolated = if member.isolated { ", isolated" } else { "" };
-        vec![
-            member.name.clone(),
-            format!("{}{isolated}", member.state),
-            member.role.clone().unwrap_or_default(),
-            member.revision.map(|revision| revision.to_string()).unwrap_or_default(),
-            member.version.clone(),
-            member.endpoint.clone(),
-        ]
-    };
-    let rows: Vec<_> = status.members.iter().map(row).collect();
+    let rows: Vec<_> = status.members.iter().map(member_row).collect();
     let mut text = Vec::new();
     table::borderless(
         &mut text,
@@ -145,4 +136,16 @@ fn render_status(status: &Status) -> io::Result<String> {
         writeln!(text, "{error}")?;
     }
     Ok(String::from_utf8_lossy(&text).into_owned())
+}
+
+fn member_row(member: &MemberStatus) -> Vec<String> {
+    let isolated = if member.isolated { ", isolated" } else { "" };
+    vec![
+        member.name.clone(),
+        format!("{}{isolated}", member.state),
+        member.role.clone().unwrap_or_default(),
+        member.revision.map(|revision| revision.to_string()).unwrap_or_default(),
+        member.version.clone(),
+        member.endpoint.clone(),
+    ]
 }

@@ -89,33 +89,26 @@ pub(super) fn seed(
     let file = SeedFile::new(&args.values);
     let auto_auth = args.values.boolean(Flag::AutoAuth);
     let seed = file.read(auto_auth, !directory.is_new())?;
-    let password = match seed {
-        _ if !directory.is_new() => {
-            server::existing_root_password(directory.root(), &seed.unwrap_or_default())
-        }
-        None => return Ok(None),
-        Some(seed) => {
-            let _progress = Progress::start(Mode::Native, "loading the seed");
-            let options = seed_options(&scratch.join("seed"), etcd, &args.etcd_flags);
-            let storage = server::on_disk(false, false);
-            let password = server::create_seeded(&storage, &options, seed, None)
-                .map_err(|error| file.error(error.describe(file.path.as_deref())))?;
-            let is_generated = options.data_dir.join(PASSWORD_FILE).exists();
-            save_password(directory.root(), password.as_deref().filter(|_| is_generated))?;
-            let seeded = input::open(&options.data_dir, &input::Options::default(), &|_, _| {
-                ControlFlow::Continue(())
-            })?;
-            directory.load(
-                &server::check_backup(&seeded, scratch, true)?,
-                etcd,
-                &args.etcd_flags,
-            )?;
-            // The whole scratch directory is removed on exit.
-            let _ = std::fs::remove_dir_all(&options.data_dir);
-            password
-        }
+    let password = if directory.is_new() {
+        let Some(seed) = seed else { return Ok(None) };
+        let _progress = Progress::start(Mode::Native, "loading the seed");
+        let options = seed_options(&scratch.join("seed"), etcd, &args.etcd_flags);
+        let storage = server::on_disk(false, false);
+        let password = server::create_seeded(&storage, &options, seed, None)
+            .map_err(|error| file.error(error.describe(file.path.as_deref())))?;
+        let is_generated = options.data_dir.join(PASSWORD_FILE).exists();
+        save_password(directory.root(), if is_generated { password.as_deref() } else { None })?;
+        let seeded = input::open(&options.data_dir, &input::Options::default(), &|_, _| {
+            ControlFlow::Continue(())
+        })?;
+        directory.load(&server::check_backup(&seeded, scratch, true)?, etcd, &args.etcd_flags)?;
+        // The whole scratch directory is removed on exit.
+        let _ = std::fs::remove_dir_all(&options.data_dir);
+        password
+    } else {
+        server::existing_root_password(directory.root(), &seed.unwrap_or_default())
     };
-    if password.is_none() && !auto_auth || directory.auth_enabled() {
+    if (password.is_none() && !auto_auth) || directory.auth_enabled() {
         return Ok(password);
     }
     if auto_auth { Err(Error::AuthDisabled) } else { Ok(None) }

@@ -1,5 +1,6 @@
 //! Starts a cluster, and keeps it running until a signal arrives or the command exits.
 
+use std::collections::BTreeSet;
 use std::ffi::OsString;
 use std::fs::File;
 use std::os::unix::process::CommandExt as _;
@@ -107,7 +108,8 @@ fn run(mut args: RunArgs<'_>) -> Result<Ended, Error> {
     let data_dir = args.values.path(Flag::DataDir);
     let mut directory =
         Directory::open(data_dir.as_deref().unwrap_or(temporary.path()), args.size)?;
-    let (root, is_new) = (directory.root().to_owned(), directory.is_new());
+    let root = directory.root().to_owned();
+    let is_new = directory.is_new();
     // `ekd stop` waits for this file, so it must outlast the members.
     let mut pid_file = ReadyFile::for_pid(root.join(local_cluster::PID_FILE))?;
     pid_file.write(&std::process::id().to_string())?;
@@ -124,10 +126,7 @@ fn run(mut args: RunArgs<'_>) -> Result<Ended, Error> {
             args.values.uint(Flag::SelfSignedCertValidity),
         )?;
     }
-    let certificates = tls.is_some().then(|| MutualTlsFiles::directory(Path::new("")));
-    let password_file = (is_new && password.is_some()).then(|| crate::server::PASSWORD_FILE.into());
-    let generated =
-        certificates.into_iter().chain(password_file).map(|it| it.display().to_string()).collect();
+    let generated = generated_files(tls.is_some(), is_new && password.is_some());
     let credentials = Credentials::for_cluster(directory.root(), tls.as_ref(), password);
     let version = etcd.version.to_string();
     let options = Options {
@@ -145,7 +144,8 @@ fn run(mut args: RunArgs<'_>) -> Result<Ended, Error> {
     // Bound again, so that the file is removed before the members stop.
     let mut ready_file = ready_file;
     let endpoints = status.endpoints().join(",");
-    let new_stores = status.members.iter().filter(|_| is_new).map(|member| &*member.data_dir);
+    let new_members = if is_new { &status.members[..] } else { &[] };
+    let new_stores = new_members.iter().map(|member| &*member.data_dir);
     // A wrapper that `--etcd` names can keep the data elsewhere.
     let new_stores = new_stores.filter(|store| crate::cmd::serve::data_dir::has_store(store));
     let saved = save_cluster(&root, &endpoints, &Vec::from_iter(new_stores), generated)
@@ -153,7 +153,9 @@ fn run(mut args: RunArgs<'_>) -> Result<Ended, Error> {
     if data_dir.is_some() {
         saved.sync();
     }
-    ready_file.as_mut().map_or(Ok(()), |file| file.write(&endpoints))?;
+    if let Some(file) = &mut ready_file {
+        file.write(&endpoints)?;
+    }
     if let Some(command) = args.command {
         return run_command(command, &status, &credentials, &watchdog, sender, &events);
     }
@@ -168,6 +170,18 @@ fn run(mut args: RunArgs<'_>) -> Result<Ended, Error> {
         Ok(Event::Signal { signal, .. }) => Ok(Ended::Signal(signal)),
         _ => Ok(Ended::Child(1)),
     }
+}
+
+/// Returns the credentials that this start has generated, as paths below the cluster's directory.
+fn generated_files(has_certificates: bool, has_password: bool) -> BTreeSet<String> {
+    let mut paths = BTreeSet::new();
+    if has_certificates {
+        paths.insert(MutualTlsFiles::directory(Path::new("")).display().to_string());
+    }
+    if has_password {
+        paths.insert(crate::server::PASSWORD_FILE.to_owned());
+    }
+    paths
 }
 
 fn run_command(

@@ -157,7 +157,8 @@ impl Settings {
     pub(crate) fn listen_urls(&self) -> Vec<String> {
         let mut urls = Vec::new();
         for listener in self.listeners.iter().filter(|it| it.kind != ListenerKind::Metrics) {
-            let (scheme, address) = (listener.scheme(), &listener.address);
+            let scheme = listener.scheme();
+            let address = &listener.address;
             urls.push(format!("{scheme}://{address}"));
             if listener.tls && listener.plaintext {
                 urls.push(format!("{}://{address}", scheme.trim_end_matches('s')));

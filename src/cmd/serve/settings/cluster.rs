@@ -52,7 +52,8 @@ pub(super) fn new_member(values: &Values) -> Result<NewMember, String> {
     } else {
         None
     };
-    let (name, token) = (name.to_owned(), values.text(Flag::InitialClusterToken).to_owned());
+    let name = name.to_owned();
+    let token = values.text(Flag::InitialClusterToken).to_owned();
     Ok(NewMember { name, peer_urls, token, refused, ..NewMember::default() })
 }
 

@@ -26,7 +26,8 @@ pub(super) fn expand_auto_mtls(values: &mut Values) -> Result<(), String> {
 }
 
 pub(crate) fn check(values: &Values, listeners: &[Listener]) -> Result<(), String> {
-    let (seed, from) = (values.path(Flag::Seed).is_some(), values.path(Flag::From).is_some());
+    let seed = values.path(Flag::Seed).is_some();
+    let from = values.path(Flag::From).is_some();
     if values.is_set(Flag::Seed) && !seed {
         return Err("--seed is empty; give it a file or remove it".to_owned());
     }
@@ -35,10 +36,12 @@ pub(crate) fn check(values: &Values, listeners: &[Listener]) -> Result<(), Strin
         return Err("--from is empty; give it a backup or remove it".to_owned());
     }
     if seed || values.boolean(Flag::AutoAuth) {
-        let flag = match seed {
-            true if values.is_seed_from_variable => own_variables::SEED,
-            true => "--seed",
-            false => "--auto-auth",
+        let flag = if !seed {
+            "--auto-auth"
+        } else if values.is_seed_from_variable {
+            own_variables::SEED
+        } else {
+            "--seed"
         };
         if from {
             let text = format!("{flag} applies only to a new store; remove it or --from");
@@ -60,7 +63,7 @@ pub(crate) fn check(values: &Values, listeners: &[Listener]) -> Result<(), Strin
         );
     }
     for Listener { address, plaintext, .. } in
-        listeners.iter().filter(|it| it.kind != ListenerKind::Metrics)
+        listeners.iter().filter(|listener| listener.kind != ListenerKind::Metrics)
     {
         if controls && matches!(address, Address::Tcp(address) if !address.ip().is_loopback()) {
             return Err(format!("--test-controls requires loopback addresses, found {address}"));

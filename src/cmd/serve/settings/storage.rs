@@ -9,9 +9,12 @@ use crate::store::Pace;
 
 /// Returns the server's options with the storage flags applied.
 pub(super) fn options(values: &Values) -> Result<Options, String> {
-    let (from, ephemeral) = (values.path(Flag::From).is_some(), values.boolean(Flag::Ephemeral));
+    let from = values.path(Flag::From).is_some();
+    let ephemeral = values.boolean(Flag::Ephemeral);
     let directory = [Flag::DataDir, Flag::WalDir].into_iter().find(|&flag| values.is_set(flag));
-    if let Some(directory) = directory.filter(|_| from || ephemeral) {
+    if (from || ephemeral)
+        && let Some(directory) = directory
+    {
         let flag = if ephemeral { "--ephemeral" } else { "--from" };
         let variable = environment::variable(directory.name());
         return Err(format!(

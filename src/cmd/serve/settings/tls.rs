@@ -135,7 +135,10 @@ fn unused(values: &Values, listeners: &[Listener]) -> Option<Ignored> {
         _ => !values.text(flag).is_empty(),
     };
     let given = Vec::from_iter(Flag::with(Property::Tls).filter(is_given));
-    let first = listeners.first().filter(|_| !given.is_empty())?;
+    if given.is_empty() {
+        return None;
+    }
+    let first = listeners.first()?;
     let correction = if values.is_set(Flag::ListenClientUrls) {
         let urls = values.list(Flag::ListenClientUrls);
         let secure = urls.iter().map(|url| Url::new(url).to_string().replacen(':', "s:", 1));
@@ -154,7 +157,8 @@ fn unused(values: &Values, listeners: &[Listener]) -> Option<Ignored> {
 }
 
 fn identity(values: &mut Values, listeners: &[Listener]) -> Result<Option<Identity>, String> {
-    let (auto, mutual) = (values.boolean(Flag::AutoTls), values.boolean(Flag::AutoMtls));
+    let auto = values.boolean(Flag::AutoTls);
+    let mutual = values.boolean(Flag::AutoMtls);
     match (values.path(Flag::CertFile), values.path(Flag::KeyFile)) {
         (Some(cert), Some(key)) => {
             if auto {
