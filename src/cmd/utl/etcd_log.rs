@@ -12,9 +12,11 @@ use crate::cmd::output::stderr;
 /// Prints a line on stderr in zap's console format. `fields` is an object, or null for none.
 #[track_caller]
 pub(super) fn log(level: &str, message: &str, fields: &Value) {
-    let (stamp, caller) = (zap::stamp(SystemTime::now()), Location::caller());
+    let stamp = zap::stamp(SystemTime::now());
+    let caller = Location::caller();
     let seconds = stamp.split('.').next().unwrap_or_default();
-    let (file, line) = (caller.file().trim_start_matches("src/cmd/"), caller.line());
+    let file = caller.file().trim_start_matches("src/cmd/");
+    let line = caller.line();
     let fields = if fields.is_null() { String::new() } else { format!("\t{}", spaced(fields)) };
     // There is nowhere to report a closed stderr.
     let _ = writeln!(stderr(), "{seconds}Z\t{level}\t{file}:{line}\t{message}{fields}");

@@ -81,7 +81,7 @@ pub(super) fn run(args: &GetArgs, context: &mut Context) -> Result<(), Error> {
 /// Rejects a backup before the last argument, which would be taken for a key.
 fn expect_one_input(args: &GetArgs) -> Result<(), Error> {
     // Without a selection flag, the first argument is certainly meant as a key.
-    let first = usize::from(!args.keys.is_set());
+    let first = if args.keys.is_set() { 0 } else { 1 };
     let others = args.args.get(first..args.args.len().saturating_sub(1)).unwrap_or_default();
     let Some(other) = others.iter().map(Path::new).find(|other| is_backup(other)) else {
         return Ok(());

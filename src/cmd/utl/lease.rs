@@ -94,7 +94,9 @@ fn write_table(
     for (id, lease) in leases {
         let row = |key: String| vec![lease_hex(*id), format!("{}s", lease.granted_ttl), key];
         rows.extend(lease.keys.iter().map(|key| row(printable_bytes(key))));
-        rows.extend(lease.keys.is_empty().then(|| row(String::new())));
+        if lease.keys.is_empty() {
+            rows.push(row(String::new()));
+        }
     }
     let headings: &[&str] = if with_keys { &["lease", "ttl", "key"] } else { &["lease", "ttl"] };
     table::borderless(out, headings, &rows)

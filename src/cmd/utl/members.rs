@@ -90,26 +90,32 @@ fn role(source: &Membership, id: u64) -> &'static str {
 
 impl MembersReport {
     fn rows(&self) -> Vec<Vec<String>> {
-        // Members choose their own names and URLs, so escape them.
-        let row = |id: u64| {
-            let mut row = vec![format!("{id:x}")];
-            for (_, source) in self.sources() {
-                row.push(source.as_ref().map_or("?", |source| role(source, id)).to_owned());
+        self.ids().into_iter().map(|id| self.row(id)).collect()
+    }
+
+    fn row(&self, id: u64) -> Vec<String> {
+        let mut row = vec![format!("{id:x}")];
+        for (_, source) in self.sources() {
+            row.push(source.as_ref().map_or("?", |source| role(source, id)).to_owned());
+        }
+        row.push(self.first_known(id, |facts| facts.name.clone()));
+        row.push(self.first_known(id, |facts| Some(facts.peer_urls.as_ref()?.join(","))));
+        row.push(self.first_known(id, |facts| Some(facts.client_urls.as_ref()?.join(","))));
+        row
+    }
+
+    /// Takes a name or a URL list of member `id` from the first source that has one.
+    fn first_known(&self, id: u64, field: impl Fn(&MemberFacts) -> Option<String>) -> String {
+        for (_, source) in self.sources() {
+            if let Ok(membership) = source
+                && let Some(text) = membership.members.get(&id).and_then(&field)
+                && !text.is_empty()
+            {
+                // Members choose their own names and URLs, so escape them.
+                return escape_controls(&text).into_owned();
             }
-            // Take each name or URL list from the first source that has one.
-            let known = |what: &dyn Fn(&MemberFacts) -> Option<String>| {
-                let sources = self.sources();
-                let facts = sources.iter().filter_map(|(_, source)| {
-                    what(source.as_ref().ok()?.members.get(&id)?).filter(|text| !text.is_empty())
-                });
-                escape_controls(&facts.into_iter().next().unwrap_or_default()).into_owned()
-            };
-            row.push(known(&|facts| facts.name.clone()));
-            row.push(known(&|facts| Some(facts.peer_urls.as_ref()?.join(","))));
-            row.push(known(&|facts| Some(facts.client_urls.as_ref()?.join(","))));
-            row
-        };
-        self.ids().into_iter().map(row).collect()
+        }
+        String::new()
     }
 
     fn write_table(&self, out: &mut dyn Write) -> io::Result<()> {

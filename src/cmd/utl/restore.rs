@@ -122,7 +122,7 @@ pub(super) struct RestoreArgs {
 
 impl RestoreArgs {
     fn wal_dir(&self) -> Option<&Path> {
-        (!self.wal_dir.is_empty()).then(|| Path::new(&self.wal_dir))
+        if self.wal_dir.is_empty() { None } else { Some(Path::new(&self.wal_dir)) }
     }
 
     fn is_in_place(&self) -> bool {
@@ -172,9 +172,10 @@ fn restore(args: &RestoreArgs, context: &Context) -> Result<RestoreReport, Error
     }
     let urls = &args.initial_advertise_peer_urls;
     let cluster = parse_cluster(&args.name, urls, &args.initial_cluster, context)?;
-    let data_dir = match args.data_dir.is_empty() {
-        true => PathBuf::from(format!("{}.etcd", args.name)),
-        false => PathBuf::from(&args.data_dir),
+    let data_dir = if args.data_dir.is_empty() {
+        PathBuf::from(format!("{}.etcd", args.name))
+    } else {
+        PathBuf::from(&args.data_dir)
     };
     let mut plan = plan(args, Path::new(file), &cluster, &args.name, &data_dir, args.wal_dir());
     let reads_settings = context.mode == Mode::Native && plan.wal_dir.is_none();
@@ -210,9 +211,10 @@ fn parse_cluster(
 
 fn check_flags(args: &RestoreArgs, context: &Context) -> Result<(), Error> {
     if (args.bump_revision > 0) != args.mark_compacted {
-        let text = match args.mark_compacted {
-            true => "--mark-compacted requires a --bump-revision above 0",
-            false => "--bump-revision requires --mark-compacted",
+        let text = if args.mark_compacted {
+            "--mark-compacted requires a --bump-revision above 0"
+        } else {
+            "--bump-revision requires --mark-compacted"
         };
         // etcdutl's message misnames `--bump-revision`.
         let compat_text = "--mark-compacted required if --revision-bump > 0".to_owned();
@@ -281,9 +283,10 @@ fn plan<'a>(
     wal_dir: Option<&'a Path>,
 ) -> Restore<'a> {
     Restore {
-        source: match args.skip_hash_check {
-            true => RestoreSource::Unverified(snapshot),
-            false => RestoreSource::Snapshot(snapshot),
+        source: if args.skip_hash_check {
+            RestoreSource::Unverified(snapshot)
+        } else {
+            RestoreSource::Snapshot(snapshot)
         },
         name,
         cluster,

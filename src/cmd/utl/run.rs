@@ -111,12 +111,15 @@ fn run(arguments: &[OsString], mode: Mode) -> Exit {
         // Print partial results before the error.
         let _ = context.out.flush();
         let is_format = *error.kind() == ErrorKind::Format;
-        let error =
-            error.hints(is_format.then(|| context.inherited.format_hint(&context.write_out)));
+        let error = if is_format {
+            error.hint(context.inherited.format_hint(&context.write_out))
+        } else {
+            error
+        };
         let error = context.reader.explain(error);
         print_error(&error, mode, arguments);
         // For `verify`, exit code 1 means that the input is damaged.
-        let is_strict = globals.strict_exit || verifying && *error.kind() == ErrorKind::Stdout;
+        let is_strict = globals.strict_exit || (verifying && *error.kind() == ErrorKind::Stdout);
         match error.exit(mode) {
             Exit::Error if is_strict => Exit::CannotTell,
             exit => exit,
@@ -152,9 +155,12 @@ fn bbolt_line(arguments: &[OsString], mode: Mode) -> Option<Vec<OsString>> {
     let mut names = positionals(arguments, mode);
     let (index, _) = names.next().filter(|(_, name)| *name == "bbolt")?;
     let wants_own_help = mode == Mode::Native && names.next().is_none();
+    if wants_own_help {
+        return None;
+    }
     // The global flags of etcdutl have no effect on its `bbolt` commands.
     let globals = if mode == Mode::Native { &arguments[..index] } else { &[] };
-    (!wants_own_help).then(|| [globals, &arguments[index + 1..]].concat())
+    Some([globals, &arguments[index + 1..]].concat())
 }
 
 /// Keeps `snap status` and `snap restore` working as abbreviations of the `snapshot` commands.

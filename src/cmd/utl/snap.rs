@@ -78,12 +78,13 @@ fn damaged(error: impl std::fmt::Display) -> Error {
 
 /// Backups are often named `*.snap` too, so say what the file is.
 fn reject_other_files(path: &Path, context: &Context) -> Result<(), Error> {
-    let opens =
-        || inspect::with_database(path, &context.reader.opening, |_| Ok::<_, OpenError>(()));
-    let (kind, command) = match PathKind::of(path)? {
-        PathKind::Segment(_) => ("a WAL segment", "ek-dump-logs"),
-        _ if opens().is_ok() => ("a database snapshot", "ekutl snapshot status"),
-        _ => return Ok(()),
+    let open = || inspect::with_database(path, &context.reader.opening, |_| Ok::<_, OpenError>(()));
+    let (kind, command) = if matches!(PathKind::of(path)?, PathKind::Segment(_)) {
+        ("a WAL segment", "ek-dump-logs")
+    } else if open().is_ok() {
+        ("a database snapshot", "ekutl snapshot status")
+    } else {
+        return Ok(());
     };
     let failure = Error::new(format!("{} is {kind}, not a raft .snap file", path.display()));
     Err(failure.hint(format!("read it with `{command}`")))

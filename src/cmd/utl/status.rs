@@ -69,7 +69,7 @@ fn read(input: Input<'_>, context: &Context) -> Result<Overview, Error> {
         drop(progress);
         let replayed = replayed.map_err(|error| error.to_string())?;
         let is_running = input.is_running().map_err(|error| error.to_string())?;
-        let end = source::describe_end(&replayed).filter(|_| !is_running);
+        let end = if is_running { None } else { source::describe_end(&replayed) };
         for warning in replayed.warnings.iter().cloned().chain(end) {
             context.warn(format_args!("{}: {warning}", input.path.display()));
         }
@@ -87,7 +87,9 @@ fn read(input: Input<'_>, context: &Context) -> Result<Overview, Error> {
 /// Warns if the WAL may have lost its end, which a replay takes for a torn write or for nothing.
 fn warn_about_end(input: Input<'_>, context: &Context) {
     let Ok(Some(directory)) = input.directory() else { return };
-    let (wal, snap, no_mmap) = (directory.wal(), directory.snap(), input.opening.no_mmap);
+    let wal = directory.wal();
+    let snap = directory.snap();
+    let no_mmap = input.opening.no_mmap;
     let source = logs::Source { wal, is_segment: false, snap: Some(&snap), no_mmap };
     if let Some(end) = source.end_problem() {
         context.warn(format_args!("{}: the last writes may be missing: {end}", wal.display()));
@@ -203,9 +205,11 @@ fn applied(overview: &Overview) -> Option<String> {
 }
 
 fn span(span: &FileSpan, noun: &str) -> String {
+    if span.files == 0 {
+        return "none".to_owned();
+    }
     let files = format!("{}, {}", count(span.files, noun), humanize(span.size_bytes));
     match (span.first_index, span.last_index.zip(span.last_term)) {
-        _ if span.files == 0 => "none".to_owned(),
         (Some(first), Some((last, term))) if first < last => {
             format!("entries {first} to {last} (term {term}), {files}")
         }

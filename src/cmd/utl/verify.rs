@@ -113,7 +113,9 @@ fn check(
     let input = input.map_err(|failure| failure.with_exit(Exit::CannotTell))?;
     let path = input.path();
     let directory = path.is_dir();
-    if let Some(named) = args.taken_for.as_ref().filter(|_| directory) {
+    if let Some(named) = &args.taken_for
+        && directory
+    {
         return Err(Error::usage(format!(
             "--as {named} is for a file, and {} is a directory; omit --as to verify a data \
              directory",

@@ -33,9 +33,10 @@ pub(super) fn run(args: &ChurnArgs, context: &mut Context) -> Result<Exit, Error
             Error::new(error).hint(format_args!("{USAGE}; for a snapshot, use `ekutl top`"))
         })?;
     let progress = Progress::start(context.mode, "reading the WAL");
-    let counter = match args.query.is_by_user() {
-        true => ChurnCounter::by_user(&query),
-        false => ChurnCounter::new(&query),
+    let counter = if args.query.is_by_user() {
+        ChurnCounter::by_user(&query)
+    } else {
+        ChurnCounter::new(&query)
     };
     let mut found = churn(&log, counter, &|done, total| progress.update(done, total));
     drop(progress);

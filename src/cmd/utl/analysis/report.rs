@@ -44,8 +44,11 @@ pub(super) fn run(args: &ReportArgs, context: &mut Context) -> Result<Exit, Erro
     let opened = context.reader.input(input, args.wal_dir.as_deref(), Subject::Keys)?;
     context.reader.check_kind(&opened)?;
     warn_about_lost_meta(&opened);
-    let file = (args.out != Path::new("-")).then(|| OutFile::create(&args.out, html::SIGNATURE));
-    let file = file.transpose()?;
+    let file = if args.out == Path::new("-") {
+        None
+    } else {
+        Some(OutFile::create(&args.out, html::SIGNATURE)?)
+    };
 
     let progress = Progress::start(context.mode, "verifying and scanning");
     let files = opened.files(&context.reader.opening);
@@ -58,10 +61,12 @@ pub(super) fn run(args: &ReportArgs, context: &mut Context) -> Result<Exit, Erro
     };
     // The findings of the report cover what the checks would refuse.
     let checks = Checks { accept: Accept::Everything, ..Checks::new(Usage::Read) };
-    let source = (verified.kind != Kind::Snapshot).then(|| source::open(files, checks));
-    let overview = match source {
-        Some(Ok(source)) => source.with_database(files.opening, scan),
-        Some(Err(_)) | None => with_steady_database(files.path, files.opening, scan),
+    let overview = if verified.kind != Kind::Snapshot
+        && let Ok(source) = source::open(files, checks)
+    {
+        source.with_database(files.opening, scan)
+    } else {
+        with_steady_database(files.path, files.opening, scan)
     };
     drop(progress);
     // A damaged database still gets a report, with its findings.

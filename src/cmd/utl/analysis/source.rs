@@ -92,6 +92,8 @@ pub(in crate::cmd::utl) fn one_input<'a>(
 pub(in crate::cmd::utl) fn explain_order(failure: Error, args: &[OsString], usage: &str) -> Error {
     let is_swapped = *failure.kind() == ErrorKind::NoInput
         && matches!(args, [first, _, ..] if Path::new(first).exists());
-    failure
-        .hints(is_swapped.then(|| format!("the file is the last argument: `ekutl {usage} FILE`")))
+    if !is_swapped {
+        return failure;
+    }
+    failure.hint(format!("the file is the last argument: `ekutl {usage} FILE`"))
 }

@@ -62,20 +62,24 @@ pub(super) fn figures(top: &Top) -> Vec<(&'static str, String, String)> {
             format!("frees about {}", humanize(top.db_size.saturating_sub(size))),
         )
     };
-    let leases = top.leases.is_notable_in(top.size_after_defrag).then(|| {
-        ("Leases", humanize(top.leases.estimated_bytes), count(top.leases.count, "lease"))
-    });
-    let keys = [
+    let mut figures = vec![
         ("Revision", top.revision.to_string(), compacted),
         ("Live", humanize(total.live_bytes), count(total.keys, "key")),
         ("History", humanize(total.history_bytes), history),
     ];
-    let sizes = [
+    if top.leases.is_notable_in(top.size_after_defrag) {
+        figures.push((
+            "Leases",
+            humanize(top.leases.estimated_bytes),
+            count(top.leases.count, "lease"),
+        ));
+    }
+    figures.extend([
         ("Database", humanize(top.db_size), "counts toward the quota".into()),
         estimate("After defrag", top.size_after_defrag),
         estimate("After compact and defrag", top.size_after_compact_and_defrag),
-    ];
-    keys.into_iter().chain(leases).chain(sizes).collect()
+    ]);
+    figures
 }
 
 fn write_text(top: &Top, out: &mut dyn Write) -> io::Result<()> {

@@ -62,7 +62,7 @@ impl<'a> WhoFinder<'a> {
         };
         let has_happened = change.is_none_or(|change| change.is_proven);
         let mut client =
-            has_happened.then(|| self.clients.borrow_mut().next(pair, is_delete)).flatten();
+            if has_happened { self.clients.borrow_mut().next(pair, is_delete) } else { None };
         let Some(senders) = &self.senders else {
             return Ok(Who { entry: Err(Unattributed::NoWal), time, client });
         };
@@ -102,7 +102,8 @@ impl<'a> Senders<'a> {
         selector: &'a Selector,
         decoder: &'a Decoder,
     ) -> Result<Self, Error> {
-        let (requests, root) = (wal.requests(selector)?, selector.root());
+        let requests = wal.requests(selector)?;
+        let root = selector.root();
         let is_matched = vec![Cell::new(false); requests.all.len()];
         let cursor = RefCell::new((ClientTracker::new(root, decoder), 0));
         let (matched_end, last_puts, clients) = Default::default();
@@ -154,9 +155,11 @@ impl<'a> Senders<'a> {
     }
 
     fn last_put_of(&self, pair: &KeyValue) -> Result<Option<usize>, Error> {
-        let (all, (key, puts)) = (&self.requests.all, &mut *self.last_puts.borrow_mut());
+        let all = &self.requests.all;
+        let (key, puts) = &mut *self.last_puts.borrow_mut();
         if pair.key != *key {
-            (*key, *puts) = (pair.key.to_vec(), HashMap::new());
+            *key = pair.key.to_vec();
+            *puts = HashMap::new();
             let first = all.partition_point(|it| it.key[..] < key[..]);
             for (at, request) in
                 (first..).zip(&all[first..]).take_while(|it| it.1.key[..] == key[..])
@@ -173,7 +176,8 @@ impl<'a> Senders<'a> {
     }
 
     fn describe(&self, position: usize) -> Result<Vec<UnprovenRequest>, Error> {
-        let (request, client) = (&self.requests.all[position], self.client(position)?);
+        let request = &self.requests.all[position];
+        let client = self.client(position)?;
         let writes = self.requests.read(request)?.into_iter();
         let describe = |RequestedWrite { put, sender, .. }| {
             let client = unless_direct(client.clone(), &sender.request);
@@ -185,7 +189,8 @@ impl<'a> Senders<'a> {
 
     /// Finds the Kubernetes client of a request, from the earlier logged values of its key.
     fn client(&self, position: usize) -> Result<FoundClient, Error> {
-        let (all, mut clients) = (&self.requests.all, self.clients.borrow_mut());
+        let all = &self.requests.all;
+        let mut clients = self.clients.borrow_mut();
         if let Some(client) = clients.get(&position) {
             return Ok(client.clone());
         }

@@ -150,13 +150,17 @@ fn describe_data(is_encrypted: Option<bool>) -> &'static str {
 fn verdict(listing: &Listing) -> String {
     let verified = Vec::from_iter(listing.chains.iter().flat_map(|chain| &chain.hashes));
     let locked = listing.chains.iter().filter(|chain| chain.checksums_only).count();
-    match verified.iter().filter(|hashes| hashes.matched == 0).count() {
-        _ if locked > 0 => format!(
+    if locked > 0 {
+        return format!(
             "The checksums are correct, but {} could not be decrypted, replayed or compared with \
              the server's hashes; that needs --identity",
             count(locked as u64, "chain")
-        ),
-        _ if verified.is_empty() => "No file is missing".to_owned(),
+        );
+    }
+    if verified.is_empty() {
+        return "No file is missing".to_owned();
+    }
+    match verified.iter().filter(|hashes| hashes.matched == 0).count() {
         0 => "No problems found".to_owned(),
         unproven => format!(
             "The checksums are correct, but {} could not be compared with a hash from the server",

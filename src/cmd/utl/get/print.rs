@@ -55,16 +55,20 @@ impl Printer {
         if args.kubernetes.is_set() && !format.is_kubernetes() {
             return invalid("--encryption-config and --show-secrets need -w k8s-json or k8s-yaml");
         }
-        match format {
-            _ if !args.hex => {}
-            Format::Simple | Format::Fields => {}
-            Format::Json | Format::Protobuf => {
-                context.warn(format_args!("--hex has no effect with -w {name}"));
+        if args.hex {
+            match format {
+                Format::Simple | Format::Fields => {}
+                Format::Json | Format::Protobuf => {
+                    context.warn(format_args!("--hex has no effect with -w {name}"));
+                }
+                _ => return invalid(&format!("--hex cannot be used with -w {name}")),
             }
-            _ => return invalid(&format!("--hex cannot be used with -w {name}")),
         }
-        let kubernetes = format.is_kubernetes().then(|| args.kubernetes.printer(format));
-        let kubernetes = kubernetes.transpose().map_err(Error::usage)?;
+        let kubernetes = if format.is_kubernetes() {
+            Some(args.kubernetes.printer(format).map_err(Error::usage)?)
+        } else {
+            None
+        };
         let kubernetes = kubernetes.map(|printer| match &selector {
             Some(selector) => printer.under(selector.root()),
             None => printer,

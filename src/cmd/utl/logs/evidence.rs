@@ -5,7 +5,7 @@ use std::io;
 
 use super::layout::{Printer, times};
 use crate::cmd::output::single_line;
-use crate::deployment::server_log::{Phase, StarterError};
+use crate::deployment::server_log::{Phase, Report, StarterError};
 
 /// The most rows without `--all`.
 const MAX_ERRORS: usize = 5;
@@ -15,7 +15,8 @@ const MAX_CHANGES: usize = 8;
 /// Returns the lines that follow the message about an input without records.
 pub(super) fn last_errors(errors: &[StarterError]) -> String {
     let line = |StarterError { span, text, .. }: &StarterError| {
-        let (file, text) = (single_line(&span.file), single_line(text));
+        let file = single_line(&span.file);
+        let text = single_line(text);
         format!("\nthe last error is at {file}:{}:\n  {text}", span.line)
     };
     errors.iter().map(line).collect()
@@ -24,13 +25,7 @@ pub(super) fn last_errors(errors: &[StarterError]) -> String {
 impl Printer<'_> {
     pub(super) fn starter_errors(&mut self) -> io::Result<()> {
         let report = self.report;
-        let is_shown = |error: &StarterError| {
-            let mut exits = report.problems.iter().filter(|it| it.phase != Phase::Running);
-            exits.any(|it| match error.is_status {
-                true => it.ended.is_none() && it.span.file == error.span.file,
-                false => it.detail.as_ref() == Some(&error.text),
-            })
-        };
+        let is_shown = |error: &StarterError| is_shown_as_problem(error, report);
         let errors = Vec::from_iter(report.starter_errors.iter().filter(|it| !is_shown(it)));
         if !errors.is_empty() {
             writeln!(self.out, "\nLast error outside etcd")?;
@@ -53,8 +48,12 @@ impl Printer<'_> {
         for warning in warnings.iter().take(self.limit(MAX_WARNINGS)) {
             let error = warning.error.as_ref().map(|it| format!(": {it}")).unwrap_or_default();
             self.line("  ", &format!("{}{error}", warning.message))?;
-            let (span, members) = (&warning.span, &warning.members);
-            let only = members.first().filter(|_| members.len() == 1).map(String::as_str);
+            let span = &warning.span;
+            let members = &warning.members;
+            let only = match &members[..] {
+                [member] => Some(member.as_str()),
+                _ => None,
+            };
             let members = Vec::from_iter(members.iter().map(|it| self.name(it))).join(", ");
             self.cells(
                 "    ",
@@ -93,5 +92,15 @@ impl Printer<'_> {
             )?;
         }
         Ok(())
+    }
+}
+
+/// Returns whether a failed start or an exit in the list of problems already shows `error`.
+fn is_shown_as_problem(error: &StarterError, report: &Report) -> bool {
+    let mut exits = report.problems.iter().filter(|problem| problem.phase != Phase::Running);
+    if error.is_status {
+        exits.any(|exit| exit.ended.is_none() && exit.span.file == error.span.file)
+    } else {
+        exits.any(|exit| exit.detail.as_ref() == Some(&error.text))
     }
 }

@@ -34,8 +34,8 @@ impl<'a> Printer<'a> {
         width: Option<usize>,
         out: &'a mut dyn Write,
     ) -> Self {
-        let directory = shared_directory(report.authors().flat_map(|it| &it.files));
-        let domain = width.and(shared_domain(report)).unwrap_or_default();
+        let directory = shared_directory(report.authors().flat_map(|member| &member.files));
+        let domain = if width.is_some() { shared_domain(report).unwrap_or_default() } else { "" };
         Self { report, clock: Clock::new(report, options), all, width, out, directory, domain }
     }
 
@@ -54,37 +54,52 @@ impl<'a> Printer<'a> {
     /// Formats the file and the line of a row that names `member`.
     pub(super) fn place(&self, member: Option<&str>, span: &Span) -> String {
         let mut path = self.short_path(&span.file);
-        if self.width.is_some()
-            && path.width() > MAX_PATH_COLUMNS
-            && let Some(member) = self.report.authors().find(|it| Some(&*it.name) == member)
-            && member.files.iter().any(|it| **it == *span.file)
+        let is_too_long = self.width.is_some() && path.width() > MAX_PATH_COLUMNS;
+        if is_too_long
+            && let Some(name) = member
+            && let Some(directory) = self.member_directory(name, &span.file)
         {
-            path = &span.file[shared_directory(member.files.iter()).len()..];
+            path = &span.file[directory.len()..];
         }
         format!("{path}:{}", span.line)
     }
 
+    /// Returns the directory that the files of the member `name` share, if `file` is one of them.
+    fn member_directory(&self, name: &str, file: &str) -> Option<&str> {
+        let member = self.report.authors().find(|member| member.name == name)?;
+        if !member.files.iter().any(|own| own == file) {
+            return None;
+        }
+        Some(shared_directory(member.files.iter()))
+    }
+
     /// Writes text that may come from a log, and wraps it on a terminal.
     pub(super) fn line(&mut self, prefix: &str, text: &str) -> io::Result<()> {
-        let (text, width) = (single_line(text), self.width.unwrap_or(usize::MAX));
+        let text = single_line(text);
+        let width = self.width.unwrap_or(usize::MAX);
         let room = width.saturating_sub(prefix.len()).max(MAX_PATH_COLUMNS);
         let words = Vec::from_iter(text.split(' ').flat_map(|word| split_word(word, room)));
         paragraph(self.out, prefix, &words.join(" "), width)
     }
 
     pub(super) fn fits(&self, indent: usize, lines: &[String]) -> bool {
-        self.width.is_none_or(|width| lines.iter().all(|it| indent + it.width() <= width))
+        let Some(width) = self.width else { return true };
+        lines.iter().all(|line| indent + line.width() <= width)
     }
 
     /// Writes a row without columns, and wraps it between its cells.
     pub(super) fn cells(&mut self, indent: &str, cells: &[String]) -> io::Result<()> {
-        let (mut prefix, mut line) = (indent.to_owned(), String::new());
-        for cell in cells.iter().filter(|it| !it.is_empty()) {
-            if !line.is_empty() && !self.fits(prefix.len(), &[format!("{line}{cell}")]) {
-                self.line(&prefix, std::mem::take(&mut line).trim_end())?;
+        let mut prefix = indent.to_owned();
+        let mut line = String::new();
+        for cell in cells.iter().filter(|cell| !cell.is_empty()) {
+            let longer = format!("{line}{cell}");
+            if !line.is_empty() && !self.fits(prefix.len(), &[longer]) {
+                self.line(&prefix, line.trim_end())?;
+                line.clear();
                 prefix = format!("{indent}    ");
             }
-            line.extend([cell, "  "]);
+            line.push_str(cell);
+            line.push_str("  ");
         }
         self.line(&prefix, line.trim_end())
     }
@@ -100,31 +115,36 @@ impl<'a> Printer<'a> {
         let fits = self.fits(indent.len(), &lines);
         for (index, (cells, line)) in rows.iter().zip(lines).enumerate() {
             if fits {
-                writeln!(self.out, "{indent}{line}")?
+                writeln!(self.out, "{indent}{line}")?;
             } else {
-                self.cells(indent, cells)?
+                self.cells(indent, cells)?;
             }
             after(self, index)?;
         }
         Ok(())
     }
 
-    /// Writes a table whose first row has the headings. If it is too wide, each cell gets its own.
+    /// Writes a table whose first row has the headings. If it is too wide, each cell is written as
+    /// `heading: value` instead.
     pub(super) fn table(&mut self, mut rows: Vec<Vec<String>>) -> io::Result<()> {
-        if !self.fits(2, &align(rows.clone())) {
+        const INDENT: &str = "  ";
+        if !self.fits(INDENT.len(), &align(rows.clone())) {
             let headings = rows.remove(0);
-            for (cell, heading) in rows.iter_mut().flat_map(|row| row.iter_mut().zip(&headings)) {
-                *cell = format!("{}: {cell}", heading.to_lowercase());
+            for row in &mut rows {
+                for (cell, heading) in row.iter_mut().zip(&headings) {
+                    *cell = format!("{}: {cell}", heading.to_lowercase());
+                }
             }
         }
-        self.rows("  ", &rows, |_, _| Ok(()))
+        self.rows(INDENT, &rows, |_, _| Ok(()))
     }
 
+    /// Says how many rows only `--all` prints, if there are any.
     pub(super) fn omitted(&mut self, prefix: &str, rows: usize, noun: &str) -> io::Result<()> {
-        match rows {
-            0 => Ok(()),
-            _ => writeln!(self.out, "{prefix}... --all prints {}", count(rows as u64, noun)),
+        if rows == 0 {
+            return Ok(());
         }
+        writeln!(self.out, "{prefix}... --all prints {}", count(rows as u64, noun))
     }
 }
 
@@ -132,20 +152,31 @@ pub(super) fn times(number: u64) -> String {
     if number == 1 { "once".to_owned() } else { count(number, "time") }
 }
 
+/// Returns the deepest directory that holds all `files`, with its last slash. It can be empty.
 pub(super) fn shared_directory<'f>(mut files: impl Iterator<Item = &'f String> + Clone) -> &'f str {
-    let first = files.next().map_or("", String::as_str);
-    let mut directories = first.rmatch_indices('/').map(|(at, _)| &first[..=at]);
-    directories.find(|it| files.clone().all(|file| file.starts_with(it))).unwrap_or_default()
+    let Some(first) = files.next() else { return "" };
+    for (slash, _) in first.rmatch_indices('/') {
+        let directory = &first[..=slash];
+        if files.clone().all(|file| file.starts_with(directory)) {
+            return directory;
+        }
+    }
+    ""
 }
 
+/// Returns the longest domain that ends the name of every member, with its leading dot.
 fn shared_domain(report: &Report) -> Option<&str> {
     let first = &report.members.first()?.name;
-    let mut domains = first.match_indices('.').filter(|it| it.0 > 0).map(|it| &first[it.0..]);
-    domains.find(|domain| {
-        domain[1..].starts_with(char::is_alphabetic)
-            && !domain.contains([':', ')', '/'])
-            && report.members.iter().all(|it| it.name.ends_with(domain))
-    })
+    for (dot, _) in first.match_indices('.') {
+        let suffix = &first[dot..];
+        let is_domain = dot > 0
+            && suffix[1..].starts_with(char::is_alphabetic)
+            && !suffix.contains([':', ')', '/']);
+        if is_domain && report.members.iter().all(|member| member.name.ends_with(suffix)) {
+            return Some(suffix);
+        }
+    }
+    None
 }
 
 /// Splits a word that is wider than `room`, after a slash or a comma if it has one.

@@ -28,9 +28,11 @@ pub(super) fn rows(report: &Report, clock: &Clock, columns: usize) -> Vec<Vec<St
     let mut changes = vec![QUIET; columns];
     for leader in &report.leaders {
         let cell = &mut changes[column(leader.time)];
+        if *cell == 'E' {
+            continue;
+        }
         *cell = match leader.change {
             LeaderChange::Election => 'E',
-            _ if *cell == 'E' => continue,
             LeaderChange::Handover => 'H',
             LeaderChange::Unknown | LeaderChange::Startup => 'L',
         };
@@ -38,7 +40,8 @@ pub(super) fn rows(report: &Report, clock: &Clock, columns: usize) -> Vec<Vec<St
     if report.authors().all(|member| member.activity.is_empty()) && !changes.contains(&'E') {
         return Vec::new();
     }
-    let requests: Vec<_> = report.authors().map(|it| sums(it, |it| it.slow_requests)).collect();
+    let slow_requests = |member| sums(member, |activity| activity.slow_requests);
+    let requests: Vec<_> = report.authors().map(slow_requests).collect();
     let peak = requests.iter().flatten().copied().fold(BARS.len() as u64, u64::max);
     let mut rows = Vec::new();
     for (member, requests) in report.authors().zip(requests) {
@@ -49,7 +52,7 @@ pub(super) fn rows(report: &Report, clock: &Clock, columns: usize) -> Vec<Vec<St
             _ => BARS[(count * BARS.len() as u64).div_ceil(peak) as usize - 1],
         });
         rows.push(vec![member.name.clone(), bars.collect()]);
-        let syncs = sums(member, |it| it.slow_syncs);
+        let syncs = sums(member, |activity| activity.slow_syncs);
         if syncs.iter().any(|count| *count > 0) {
             let marks = syncs.iter().map(|count| if *count > 0 { 'S' } else { ' ' });
             rows.push(vec![String::new(), marks.collect()]);

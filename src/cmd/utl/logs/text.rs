@@ -100,8 +100,12 @@ impl Printer<'_> {
 
     fn problems_of_a_kind(&mut self, group: &[Problem]) -> io::Result<()> {
         let Problem { meaning, next_step, .. } = group[0];
-        let (initial, rest) = meaning.split_at(usize::from(!meaning.starts_with("etcd")));
-        self.line("  ", &format!("{}{rest}", initial.to_uppercase()))?;
+        if meaning.starts_with("etcd") {
+            self.line("  ", meaning)?;
+        } else {
+            let (initial, rest) = meaning.split_at(1);
+            self.line("  ", &format!("{}{rest}", initial.to_uppercase()))?;
+        }
         let mut shown: Vec<_> = group.iter().collect();
         if shown.len() > self.limit(MAX_PROBLEMS_OF_A_KIND) {
             shown.sort_by_key(|it| (it.ended.is_some(), Reverse(it.span.last)));
@@ -125,7 +129,8 @@ impl Printer<'_> {
     }
 
     fn problem_row(&self, problem: &Problem) -> Vec<String> {
-        let (member, span) = (self.name(&problem.member), &problem.span);
+        let member = self.name(&problem.member);
+        let span = &problem.span;
         let who = match (problem.phase, problem.peer.as_ref().map(|it| self.name(it))) {
             (Phase::FailedStart, _) => format!("{member} failed to start"),
             (Phase::Exit, _) if problem.detail.is_some() => format!("{member} exited"),
@@ -133,11 +138,11 @@ impl Printer<'_> {
                 format!("{member} evicted {peer}")
             }
             (_, Some(peer)) => format!("{member} to {peer}"),
-            _ if problem.addresses.is_empty() => match &problem.user {
+            (_, None) if problem.addresses.is_empty() => match &problem.user {
                 Some(user) => format!("{member} denied {user}"),
                 None => member.to_owned(),
             },
-            _ => format!("{member} from {}", list(&problem.addresses)),
+            (_, None) => format!("{member} from {}", list(&problem.addresses)),
         };
         let mut times = times(span.count);
         times.extend(problem.longest.map(|longest| format!(", up to {}", duration(longest))));
@@ -211,53 +216,72 @@ impl Printer<'_> {
             )?;
         }
         self.slow_methods()?;
-        if !slow.expensive.is_empty() {
-            let headings = [
-                "EXPENSIVE PREFIX",
-                "MEMBER",
-                "COUNT",
-                "TOTAL",
-                "LARGEST",
-                "KEYS",
-                "LONGEST",
-                "CLIENT",
-            ];
-            let mut rows = vec![headings.map(str::to_owned).to_vec()];
-            rows.extend(slow.expensive.iter().take(self.limit(MAX_PREFIXES)).map(|it| {
-                let prefix = it.prefix.as_deref().unwrap_or("not logged");
-                vec![
-                    if prefix.is_empty() { "any key" } else { prefix }.to_owned(),
-                    self.name(&it.member).to_owned(),
-                    it.span.count.to_string(),
-                    humanize(it.total_bytes),
-                    humanize(it.max_bytes),
-                    it.max_keys.to_string(),
-                    it.longest.map(duration).unwrap_or_default(),
-                    list(&it.clients),
-                ]
-            }));
-            let hidden = slow.expensive.len() + 1 - rows.len();
-            self.table(rows)?;
-            self.omitted("  ", hidden, "more row")?;
+        self.expensive_prefixes()?;
+        self.activity_strips()
+    }
+
+    fn expensive_prefixes(&mut self) -> io::Result<()> {
+        let slow = &self.report.slow_requests;
+        if slow.expensive.is_empty() {
+            return Ok(());
         }
+        let headings = [
+            "EXPENSIVE PREFIX",
+            "MEMBER",
+            "COUNT",
+            "TOTAL",
+            "LARGEST",
+            "KEYS",
+            "LONGEST",
+            "CLIENT",
+        ];
+        let mut rows = vec![headings.map(str::to_owned).to_vec()];
+        rows.extend(slow.expensive.iter().take(self.limit(MAX_PREFIXES)).map(|it| {
+            let prefix = it.prefix.as_deref().unwrap_or("not logged");
+            vec![
+                if prefix.is_empty() { "any key" } else { prefix }.to_owned(),
+                self.name(&it.member).to_owned(),
+                it.span.count.to_string(),
+                humanize(it.total_bytes),
+                humanize(it.max_bytes),
+                it.max_keys.to_string(),
+                it.longest.map(duration).unwrap_or_default(),
+                list(&it.clients),
+            ]
+        }));
+        let hidden = slow.expensive.len() + 1 - rows.len();
+        self.table(rows)?;
+        self.omitted("  ", hidden, "more row")
+    }
+
+    fn activity_strips(&mut self) -> io::Result<()> {
         let Some(width) = self.width else { return Ok(()) };
         let labels = self.report.authors().map(|it| self.name(&it.name).width());
         let label = labels.filter(|it| *it <= MAX_LABEL_COLUMNS).fold(6, usize::max);
         let mut rows =
             strips::rows(self.report, &self.clock, width.saturating_sub(label + 5).clamp(20, 100));
-        if !rows.is_empty() {
-            writeln!(self.out)?;
-            let long_names = Vec::from_iter(rows.iter_mut().map(|row| {
-                row[0] = self.name(&row[0]).to_owned();
-                (row[0].width() > label).then(|| std::mem::take(&mut row[0]))
-            }));
-            for (name, strip) in long_names.iter().zip(align(rows)) {
-                name.iter().try_for_each(|name| self.line("  ", name))?;
-                writeln!(self.out, "  {strip}")?;
-            }
-            writeln!(self.out, "  {}", strips::LEGEND)?;
+        if rows.is_empty() {
+            return Ok(());
         }
-        Ok(())
+        writeln!(self.out)?;
+        let mut long_names = Vec::new();
+        for row in &mut rows {
+            let name = self.name(&row[0]).to_owned();
+            if name.width() > label {
+                row[0].clear();
+                long_names.push(Some(name));
+            } else {
+                row[0] = name;
+                long_names.push(None);
+            }
+        }
+        for (name, strip) in long_names.iter().zip(align(rows)) {
+            if let Some(name) = name {
+                self.line("  ", name)?;
+            }
+            writeln!(self.out, "  {strip}")?;
+        }
+        writeln!(self.out, "  {}", strips::LEGEND)
     }
 
     fn slow_methods(&mut self) -> io::Result<()> {
@@ -299,7 +323,8 @@ impl Printer<'_> {
             ]
         });
         self.rows("  ", &Vec::from_iter(rows), |printer, index| {
-            let (name, files) = (&members[index].name, &members[index].files);
+            let name = &members[index].name;
+            let files = &members[index].files;
             let paths = match printer.short_path(shared_directory(files.iter())) {
                 directory if files.len() > 1 && !directory.is_empty() => vec![directory.to_owned()],
                 _ => files.iter().map(|it| printer.short_path(it).to_owned()).collect(),

@@ -44,7 +44,7 @@ impl SourceArgs {
     pub(super) fn arguments(&self) -> Result<Vec<&Path>, Error> {
         match &self.args[..] {
             [] | [_] => Ok(vec![self.argument()?]),
-            _ if self.wal_dir.is_some() => Err(Error::usage(
+            [_, _, ..] if self.wal_dir.is_some() => Err(Error::usage(
                 "--wal-dir is for one data directory; to compare several, link each WAL directory \
                  as DIR/member/wal",
             )),
@@ -132,6 +132,9 @@ pub(super) fn abridge(
     total: usize,
     limit: usize,
 ) -> Vec<String> {
-    let rest = (total > limit).then(|| format!("and {} more (see -w json)", total - limit));
-    items.take(limit).chain(rest).collect()
+    let mut shown = Vec::from_iter(items.take(limit));
+    if total > limit {
+        shown.push(format!("and {} more (see -w json)", total - limit));
+    }
+    shown
 }

@@ -21,7 +21,8 @@ pub(super) struct DataCopy {
 
 impl DataCopy {
     pub(super) fn diagnose(&self, node: &Node<'_>) -> Diagnosis {
-        let (data_dir, archive) = (Some(self.input.path()), Some(Path::new(self.input.name())));
+        let data_dir = Some(self.input.path());
+        let archive = Some(Path::new(self.input.name()));
         let mut diagnosis = diagnose_node(&Node { data_dir, archive, ..*node });
         if let Some(report) = &mut diagnosis.node {
             report.skipped.push(

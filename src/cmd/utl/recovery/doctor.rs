@@ -44,13 +44,7 @@ pub(in crate::cmd::utl) struct DoctorArgs {
 }
 
 pub(super) fn run(args: &DoctorArgs, context: &mut Context) -> Result<Exit, Error> {
-    let parse = |text: &str| {
-        EtcdVersion::parse(text).ok_or_else(|| {
-            let versions = READABLE.alternatives();
-            Error::usage(format!("--etcd-version must be {versions}, found {text:?}"))
-        })
-    };
-    let version = args.etcd_version.as_deref().map(parse).transpose()?;
+    let version = args.etcd_version.as_deref().map(parse_version).transpose()?;
     let is_discovery = args.source.is_empty();
     if args.quorum_lost && args.source.is_empty() {
         return Err(Error::usage("--quorum-lost needs the data directories that are left")
@@ -68,10 +62,11 @@ pub(super) fn run(args: &DoctorArgs, context: &mut Context) -> Result<Exit, Erro
         return compare(args, &arguments, version, context);
     }
     let output = output(context)?;
-    let mut diagnosis = match is_discovery || args.node.is_given() {
-        true => args.node.diagnose(&args.source, version, context)?,
-        false => diagnose_files(&args.source, version, context)
-            .map_err(|error| explain_set_aside(error, &arguments))?,
+    let mut diagnosis = if is_discovery || args.node.is_given() {
+        args.node.diagnose(&args.source, version, context)?
+    } else {
+        diagnose_files(&args.source, version, context)
+            .map_err(|error| explain_set_aside(error, &arguments))?
     };
     let causes = diagnosis.causes.iter_mut().map(|cause| &mut cause.message);
     context.reader.name_inputs(causes.chain(&mut diagnosis.warnings));
@@ -80,6 +75,13 @@ pub(super) fn run(args: &DoctorArgs, context: &mut Context) -> Result<Exit, Erro
         (false, Start::Starts) if !diagnosis.is_inconclusive => Exit::Success,
         (false, Start::Starts | Start::Unknown) => Exit::CannotTell,
         _ => Exit::Error,
+    })
+}
+
+fn parse_version(text: &str) -> Result<EtcdVersion, Error> {
+    EtcdVersion::parse(text).ok_or_else(|| {
+        let versions = READABLE.alternatives();
+        Error::usage(format!("--etcd-version must be {versions}, found {text:?}"))
     })
 }
 
@@ -147,7 +149,8 @@ fn compare(
     }
     let mut inputs = Vec::new();
     let find_wal = |path: &Path| {
-        let of_container = |data: &Path| containers.iter().find(|it| it.has_data_dir(data));
+        let of_container =
+            |data: &Path| containers.iter().find(|settings| settings.has_data_dir(data));
         configured_wal(path, of_container).map(|wal| wal.directory).or_else(|| adjacent_wal(path))
     };
     let wals: Vec<_> = members.iter().map(|member| find_wal(member.path())).collect();

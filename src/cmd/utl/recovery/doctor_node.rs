@@ -130,13 +130,14 @@ impl NodeArgs {
         let node = Node {
             answer: answer.as_ref(),
             lists_all_checks: self.all,
-            starter_errors: log
-                .as_ref()
-                .map_or_else(|it| &it.starter_errors, |it| &it.starter_errors),
+            starter_errors: match &log {
+                Ok(report) => &report.starter_errors,
+                Err(no_log) => &no_log.starter_errors,
+            },
             settings: &settings,
             log: log.as_ref().ok(),
             data_dir,
-            archive: source.argument().ok().filter(|_| is_unpacked),
+            archive: if is_unpacked { source.argument().ok() } else { None },
             wal_dir: input.as_ref().map_or(source.wal_dir(), |input| input.wal_dir()),
             version,
             opening,
@@ -163,8 +164,11 @@ impl NodeArgs {
         root: &Root,
         now: Time,
     ) -> Result<Option<Result<Report, NoLog>>, Error> {
-        match (!self.log.is_empty()).then(|| read_logs(&self.log, root, now)).transpose() {
-            Ok(report) => Ok(report.map(Ok)),
+        if self.log.is_empty() {
+            return Ok(None);
+        }
+        match read_logs(&self.log, root, now) {
+            Ok(report) => Ok(Some(Ok(report))),
             // An etcd that never ran has an empty log, and the other checks may say why.
             Err(error @ server_log::Error::NoRecords(_)) => Ok(Some(Err(error.into()))),
             Err(error) => Err(Error::from(error).with_exit(Exit::CannotTell)),
@@ -197,7 +201,8 @@ fn discover_settings(
 }
 
 fn describe_mismatch(settings: &Settings, log: &Report) -> String {
-    let (name, place) = (&log.members[0].name, settings.place());
+    let name = &log.members[0].name;
+    let place = settings.place();
     format!("the log is from {name}, and {place} has another name and data directory")
 }
 

@@ -81,7 +81,10 @@ fn restore_steps(
         wait_flag: "",
     };
     let is_alone = own.is_some() && report.as_ref().and_then(only_member).is_some();
-    if let Some(data) = data_directory(input.path).filter(|_| is_alone && !is_copy) {
+    if is_alone
+        && !is_copy
+        && let Some(data) = data_directory(input.path)
+    {
         let restore = command.replace(&data, input.wal_dir, false);
         return Procedure::new("Stop etcd.", []).then(restore);
     }
@@ -90,19 +93,18 @@ fn restore_steps(
         Some(_) => "Restore it as a new data directory.",
         None => "Restore it as a new data directory. Add your member's name and URLs.",
     };
-    let scope = match members.is_empty() {
-        true => "has several members or a --wal-dir",
-        false => "has a --wal-dir",
-    };
+    let scope =
+        if members.is_empty() { "has several members or a --wal-dir" } else { "has a --wal-dir" };
     let limit = format!("If etcd {scope}, follow docs/guides/backup-restore.md instead.");
     Procedure::new(text, [command.create(&target)]).then(Procedure::note(limit))
 }
 
 /// The snapshot has the members of the database, even if that cannot be opened.
 fn read_members(input: Input<'_>, snapshot: &Path) -> Option<MembersReport> {
-    let of_directory = match input.path.is_dir() {
-        true => inspect::members(input.path, input.wal_dir, input.opening).ok(),
-        false => None,
+    let of_directory = if input.path.is_dir() {
+        inspect::members(input.path, input.wal_dir, input.opening).ok()
+    } else {
+        None
     };
     of_directory
         .filter(|report| !stored_members(report).is_empty())
@@ -111,7 +113,10 @@ fn read_members(input: Input<'_>, snapshot: &Path) -> Option<MembersReport> {
 
 /// Returns the data directory of `input`, unless k3s or RKE2 must restore it.
 fn data_directory(input: &Path) -> Option<PathBuf> {
-    let snap = DataDir::open(input).ok().filter(|_| Rancher::of(input).is_none())?.snap();
+    let snap = DataDir::open(input).ok()?.snap();
+    if Rancher::of(input).is_some() {
+        return None;
+    }
     let data = snap.parent().filter(|member| member.ends_with(layout::MEMBER))?.parent()?;
     Some(if data.as_os_str().is_empty() { Path::new(".") } else { data }.to_owned())
 }

@@ -81,9 +81,10 @@ fn verdict(diagnosis: &Diagnosis, node: &NodeReport, outcome: &str) -> String {
         (false, _) => outcome,
     };
     let state = node.condition.unwrap_or(usual);
-    match node.knows_version && !node.running {
-        true => format!("etcd {} {state}.", diagnosis.etcd_version),
-        false => format!("etcd {state}."),
+    if node.knows_version && !node.running {
+        format!("etcd {} {state}.", diagnosis.etcd_version)
+    } else {
+        format!("etcd {state}.")
     }
 }
 
@@ -98,14 +99,22 @@ fn summary(ClusterSummary { members, keys, revision }: &ClusterSummary) -> Strin
 }
 
 pub(super) fn write_slow_requests(out: &mut dyn Write, node: &NodeReport) -> io::Result<()> {
-    let line = |SlowMethod { method, span, longest, main_client, .. }: &SlowMethod| {
-        let mut text = format!("{method}: {}", count(span.count, "request"));
-        text.extend(span.first.utc().map(|it| format!(" since {}", utc_minute(it.unix_seconds()))));
-        text.extend(longest.map(|it| format!(", up to {:.1} s", it.as_secs_f64())));
-        text.extend(main_client.as_ref().map(|host| format!(", most from {host}")));
-        text
-    };
-    section(out, "Slow requests", &Vec::from_iter(node.slow_requests.iter().map(line)))
+    section(out, "Slow requests", &Vec::from_iter(node.slow_requests.iter().map(describe_slow)))
+}
+
+fn describe_slow(slow: &SlowMethod) -> String {
+    let SlowMethod { method, span, longest, main_client, .. } = slow;
+    let mut text = format!("{method}: {}", count(span.count, "request"));
+    if let Some(first) = span.first.utc() {
+        text += &format!(" since {}", utc_minute(first.unix_seconds()));
+    }
+    if let Some(longest) = longest {
+        text += &format!(", up to {:.1} s", longest.as_secs_f64());
+    }
+    if let Some(host) = main_client {
+        text += &format!(", most from {host}");
+    }
+    text
 }
 
 /// Writes the cluster checks that found nothing, and the command that runs all of them.
@@ -125,15 +134,16 @@ pub(super) fn write_checks(
             [Severity::Ok, Severity::Skipped].map(|status| with(status).count());
         writeln!(out, "\nCluster checks: {passed} passed, {skipped} skipped. --all lists them.")?;
     }
+    if diagnosis.steps.first().is_some_and(|step| step.is_complete) {
+        return Ok(());
+    }
+    let has_advice = node.checks.iter().any(|check| check.cause.is_some());
     let text = match node.request {
-        _ if diagnosis.steps.first().is_some_and(|step| step.is_complete) => return Ok(()),
         Request::NotTried => "No request was tried. This command checks whether etcd answers.",
         Request::NoAccess if node.running => {
             "This command checks the cluster, if you add what it needs to connect."
         }
-        _ if node.checks.iter().any(|check| check.cause.is_some()) => {
-            "This command prints the advice of the cluster checks."
-        }
+        _ if has_advice => "This command prints the advice of the cluster checks.",
         _ => return Ok(()),
     };
     writeln!(out)?;

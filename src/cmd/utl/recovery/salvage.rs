@@ -53,19 +53,13 @@ pub(in crate::cmd::utl) struct SalvageArgs {
 
 pub(super) fn run(args: &SalvageArgs, context: &mut Context) -> Result<Exit, Error> {
     let out = common::required_out(args.out.as_deref())?;
-    let parse = |text: &str| {
-        let revision = text.parse::<i64>().ok().filter(|revision| *revision > 0);
-        revision.ok_or_else(|| {
-            Error::usage(format!("--to-rev must be a positive integer, found {text:?}"))
-        })
-    };
-    let to_revision = args.to_rev.as_deref().map(parse).transpose()?;
-    let parse = |text: &str| {
-        SalvageOptions::parse_release(text).ok_or_else(|| {
+    let to_revision = args.to_rev.as_deref().map(parse_revision).transpose()?;
+    let etcd_version = match &args.etcd_version {
+        Some(text) => Some(SalvageOptions::parse_release(text).ok_or_else(|| {
             Error::usage(format!("--etcd-version must be a release such as 3.6.14, found {text:?}"))
-        })
+        })?),
+        None => None,
     };
-    let etcd_version = args.etcd_version.as_deref().map(parse).transpose()?;
     if let Some(text) = args.on_loss.as_deref().filter(|it| !matches!(*it, "stop" | "continue")) {
         return Err(Error::usage(format!("--on-loss must be stop or continue, found {text:?}")));
     }
@@ -114,6 +108,13 @@ pub(super) fn run(args: &SalvageArgs, context: &mut Context) -> Result<Exit, Err
     Ok(if written.complete || args.on_loss.is_some() { Exit::Success } else { Exit::Error })
 }
 
+fn parse_revision(text: &str) -> Result<i64, Error> {
+    match text.parse::<i64>() {
+        Ok(revision) if revision > 0 => Ok(revision),
+        _ => Err(Error::usage(format!("--to-rev must be a positive integer, found {text:?}"))),
+    }
+}
+
 /// Returns each base, with the argument that supplied it.
 ///
 /// A continuous backup also supplies its chain's snapshot, because only that has an exact raft index.
@@ -121,7 +122,8 @@ fn open_bases<'a>(
     arguments: &'a [PathBuf],
     context: &Context,
 ) -> Result<Vec<(Rc<Opened>, &'a PathBuf)>, Error> {
-    let (reader, mut bases) = (&context.reader, Vec::new());
+    let reader = &context.reader;
+    let mut bases = Vec::new();
     let mut room = MAX_BASES.saturating_sub(arguments.len());
     for argument in arguments {
         let base = reader.input(argument, None, Subject::Keys);
@@ -142,7 +144,9 @@ fn open_bases<'a>(
 /// Returns the command that reads a revision from a base alone.
 fn base_command(base: &Path, revision: i64, out: &Path, context: &Context) -> String {
     let out = out.with_extension("base.db");
-    let (base, out, flags) = (quote_path(base), quote_path(&out), input_flags(&context.given));
+    let base = quote_path(base);
+    let out = quote_path(&out);
+    let flags = input_flags(&context.given);
     format!("ekutl salvage {base} --to-rev {revision} --out {out}{flags}")
 }
 
@@ -183,13 +187,16 @@ impl Written {
     fn headline(&self) -> String {
         let report = &self.report;
         let recovered = format!("{} recovered", text::count(report.keys, "key"));
-        let (status, lost) = match report.estimated_lost_keys {
-            _ if self.complete => ("complete", "none lost".to_owned()),
-            None => ("partial", "an unknown number lost".to_owned()),
-            Some(0) => ("unverified", "none known to be lost".to_owned()),
-            Some(lost) => {
-                let percent = (lost * 100).div_ceil(lost + report.keys);
-                ("partial", format!("about {lost} lost ({percent}%)"))
+        let (status, lost) = if self.complete {
+            ("complete", "none lost".to_owned())
+        } else {
+            match report.estimated_lost_keys {
+                None => ("partial", "an unknown number lost".to_owned()),
+                Some(0) => ("unverified", "none known to be lost".to_owned()),
+                Some(lost) => {
+                    let percent = (lost * 100).div_ceil(lost + report.keys);
+                    ("partial", format!("about {lost} lost ({percent}%)"))
+                }
             }
         };
         let mut line = format!("{status}: {recovered}, {lost}");
@@ -212,17 +219,15 @@ impl Written {
     fn write_next_step(&self, out: &mut dyn Write) -> io::Result<()> {
         let report = &self.report;
         let Some(restore) = &self.restore else { return Ok(()) };
-        let advice = match (self.complete, report.needs_base || report.may_end_early) {
-            _ if report.has_unread_wal => {
-                "Salvage the data directory instead of its database file, with another --out."
-            }
-            _ if report.is_running => "",
-            (true, _) => "",
-            (false, false) => "Review the problems before you restore the snapshot.",
-            (false, true) => {
-                "If you have a backup that you have not tried, or another member's data, salvage \
-                 again with --base. Otherwise review the problems, and restore the snapshot."
-            }
+        let advice = if report.has_unread_wal {
+            "Salvage the data directory instead of its database file, with another --out."
+        } else if report.is_running || self.complete {
+            ""
+        } else if report.needs_base || report.may_end_early {
+            "If you have a backup that you have not tried, or another member's data, salvage \
+             again with --base. Otherwise review the problems, and restore the snapshot."
+        } else {
+            "Review the problems before you restore the snapshot."
         };
         writeln!(out, "\nNext:")?;
         if let Some(command) = &self.base_command {
@@ -234,7 +239,10 @@ impl Written {
         if !advice.is_empty() {
             paragraph(out, "  ", advice)?;
         }
-        for step in restore.steps().filter(|_| !report.has_unread_wal) {
+        if report.has_unread_wal {
+            return Ok(());
+        }
+        for step in restore.steps() {
             paragraph(out, "  ", &step.description)?;
             for command in &step.commands {
                 writeln!(out, "    {}", escape_controls(command))?;

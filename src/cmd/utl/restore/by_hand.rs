@@ -32,7 +32,8 @@ pub(super) fn hint(
     paths: &MemberPaths<'_>,
     owner: Option<Owner>,
 ) -> String {
-    let (data_dir, wal_dir) = (paths.data_dir, paths.separate_wal());
+    let data_dir = paths.data_dir;
+    let wal_dir = paths.separate_wal();
     let member = data_dir.join(layout::MEMBER);
     let old_name = unused_old_name(&OnDisk::default(), data_dir, wal_dir);
     let old = OldMember::set_aside(data_dir, wal_dir, &old_name);

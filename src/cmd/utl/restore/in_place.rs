@@ -57,7 +57,8 @@ pub(super) fn run(
         target = Some(locked.map_err(target::explain)?);
     }
     let opening = Opening { timeout: None, ..context.reader.opening.clone() };
-    let (data_dir, wal_dir) = (paths.data_dir, paths.separate_wal());
+    let data_dir = paths.data_dir;
+    let wal_dir = paths.separate_wal();
     let stored = OldMember::current(data_dir, wal_dir).and_then(|it| it.members(&opening));
     let used = OldMember::last_used(data_dir, wal_dir, &opening);
     let source_wal = args.source_wal_dir.clone().or_else(|| own_wal(input, &paths));
@@ -111,7 +112,8 @@ impl InPlace<'_> {
         report.way_back = kept.as_ref().map(|(path, lacks_wal)| {
             (path.clone(), undo::command(path, self.paths.separate_wal(), *lacks_wal))
         });
-        let (data_dir, wal_dir) = (self.paths.data_dir, self.paths.separate_wal());
+        let data_dir = self.paths.data_dir;
+        let wal_dir = self.paths.separate_wal();
         let old_name = unused_old_name(&OnDisk::default(), data_dir, wal_dir);
         let new_files = NewFiles::of(data_dir, wal_dir, self.context.mode);
 
@@ -159,7 +161,8 @@ impl InPlace<'_> {
 
     /// Returns where the old data is after the restore, and whether it has no WAL.
     fn kept_data(&self) -> Option<(PathBuf, bool)> {
-        let (data_dir, wal_dir) = (self.paths.data_dir, self.paths.separate_wal());
+        let data_dir = self.paths.data_dir;
+        let wal_dir = self.paths.separate_wal();
         // After a restore that never ran, the old data is what that restore has set aside.
         if let Some(earlier) = self.used.as_ref().filter(|it| !it.path.ends_with(layout::MEMBER)) {
             return Some((earlier.path.clone(), earlier.lacks_wal()));
@@ -213,9 +216,10 @@ impl InPlace<'_> {
     fn add_harms(&self, error: Error, cluster: &InitialCluster, name: &str) -> Error {
         let Self { args, context, .. } = self;
         let is_refusal = self.input.exists() && error.exit(context.mode) == Exit::Error;
-        let Some(used) = self.used.as_ref().filter(|_| is_refusal && !args.force) else {
+        if !is_refusal || args.force {
             return error;
-        };
+        }
+        let Some(used) = &self.used else { return error };
         // The revision of the source is unknown, so this assumes the lowest.
         let request = Request {
             cluster,
@@ -273,7 +277,8 @@ impl InPlace<'_> {
         let own = self.stored_self().unwrap_or_default();
         let list = is_given("initial-cluster", context).then_some(&args.initial_cluster);
         let is_partial = member.name.is_some() || member.peer_urls.is_some();
-        let (mut name, mut urls) = (member.name.clone(), member.peer_urls.clone());
+        let mut name = member.name.clone();
+        let mut urls = member.peer_urls.clone();
         // An environment file can leave these to the unit, or to etcd's defaults.
         if member.is_configured || !is_partial {
             name = name.or(own.name.filter(|name| !name.is_empty()));
@@ -311,24 +316,29 @@ impl InPlace<'_> {
         let own = Identity::stored(&self.stored_self().unwrap_or_default());
         let is_alone = self.stored.as_ref().and_then(only_member).is_some();
         let lacks_only_list = member.is_configured && knows_member;
-        let reason = match members.len() {
-            2.. => "the old data has several members",
-            _ if lacks_only_list => "no old data shows that this is the only member",
-            _ if is_alone && own.is_known() => "these flags must be given together or not at all",
-            _ => "the old data does not show which member this is",
+        let reason = if members.len() > 1 {
+            "the old data has several members"
+        } else if lacks_only_list {
+            "no old data shows that this is the only member"
+        } else if is_alone && own.is_known() {
+            "these flags must be given together or not at all"
+        } else {
+            "the old data does not show which member this is"
         };
-        let error = Error::usage(match lacks_only_list {
-            true => format!("--config needs --initial-cluster, because {reason}"),
-            false => format!(
+        let error = Error::usage(if lacks_only_list {
+            format!("--config needs --initial-cluster, because {reason}")
+        } else {
+            format!(
                 "--in-place needs --name, --initial-cluster and --initial-advertise-peer-urls, \
                  because {reason}"
-            ),
+            )
         });
         let list = self.stored_voters();
         if members.len() < 2 {
-            return Ok(error.hint(match list.is_empty() {
-                true => "list every member of the new cluster as NAME=PEER_URL".to_owned(),
-                false => format!("the old data has {}", own.restore_flags(&list)),
+            return Ok(error.hint(if list.is_empty() {
+                "list every member of the new cluster as NAME=PEER_URL".to_owned()
+            } else {
+                format!("the old data has {}", own.restore_flags(&list))
             }));
         }
         let Ok(cluster) = InitialCluster::parse(&list) else { return Ok(error) };
@@ -339,16 +349,17 @@ impl InPlace<'_> {
         let old = self.used.as_ref().or(current.as_ref());
         let old = old.map(|old| old.cluster(&job.request, &self.opening)).unwrap_or_default();
         let remedy = job.remedy(&old)?;
-        Ok(match lacks_only_list {
-            true => error.hint(remedy::for_every_host(&cluster, &remedy, args, context)),
-            false => error
-                .hint(format!(
-                    "the old data has {} {}",
-                    own.restore_flags(&list),
-                    command_line::flags(&remedy)
-                ))
-                .hint("every member needs the same restore, with its own name and peer URLs"),
-        })
+        if lacks_only_list {
+            return Ok(error.hint(remedy::for_every_host(&cluster, &remedy, args, context)));
+        }
+        let hint = format!(
+            "the old data has {} {}",
+            own.restore_flags(&list),
+            command_line::flags(&remedy)
+        );
+        Ok(error
+            .hint(hint)
+            .hint("every member needs the same restore, with its own name and peer URLs"))
     }
 
     fn advise_on_other_hosts(&self, request: &Request<'_>, old: Option<&OldCluster>, id: u64) {

@@ -73,9 +73,10 @@ impl Member {
                     .hint(format!("pass the directory's path on this machine as {flag}"))
             }
         };
-        let data_dir = match self.data_dir.as_os_str().is_empty() {
-            true => settings.data_dir().map_err(unknown("--data-dir"))?,
-            false => self.data_dir,
+        let data_dir = if self.data_dir.as_os_str().is_empty() {
+            settings.data_dir().map_err(unknown("--data-dir"))?
+        } else {
+            self.data_dir
         };
         let has_configured_path = settings.has_data_dir(&data_dir);
         let is_other_directory = !has_configured_path && settings.data_dir().is_ok();
@@ -95,7 +96,10 @@ impl Member {
         // An environment file leaves the user to the unit that reads it.
         let user = settings.user_id.or_else(|| deployment::settings_of(&data_dir)?.user_id);
         Ok(Self {
-            wal_dir: wal_dir.or_else(|| settings.is_complete.then(|| data_dir.join(layout::WAL))),
+            wal_dir: match wal_dir {
+                None if settings.is_complete => Some(data_dir.join(layout::WAL)),
+                known => known,
+            },
             data_dir,
             is_configured: true,
             has_configured_path,

@@ -70,11 +70,11 @@ pub(super) fn open(
         path.push(format!("@{point}"));
         PathBuf::from(path)
     };
+    if suffix.is_some() && !matches!(target, Target::Latest) {
+        return Err(Error::usage("use either LOCATION@..., or --to-rev or --to-time"));
+    }
     let (argument, cut) = match target {
         Target::Latest => (argument.to_owned(), None),
-        _ if suffix.is_some() => {
-            return Err(Error::usage("use either LOCATION@..., or --to-rev or --to-time"));
-        }
         Target::Revision(revision) if is_continuous(location) => (with_suffix(&revision), None),
         Target::Revision(revision) => (argument.to_owned(), Some(revision)),
         Target::Time(time) if is_backup(location) || is_url(location) => (with_suffix(&time), None),
@@ -121,7 +121,10 @@ fn is_continuous(location: &Path) -> bool {
 
 /// Returns whether the same arguments can give a host that runs them later another revision.
 pub(super) fn depends_on_the_time(args: &RestoreArgs) -> bool {
-    let Some(argument) = args.args.first().filter(|_| args.to_rev.is_none()) else { return false };
+    if args.to_rev.is_some() {
+        return false;
+    }
+    let Some(argument) = args.args.first() else { return false };
     let (location, suffix) = split_location(Path::new(argument));
     match args.to_time.as_deref().or(suffix) {
         None | Some("latest") => is_continuous(location),

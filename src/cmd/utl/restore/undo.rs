@@ -118,7 +118,8 @@ fn check_arguments<'a>(
 
 /// Says where the restored data is, and what the undo means for clients and for the other members.
 fn describe(paths: &MemberPaths<'_>, undone: Option<&str>, context: &Context) {
-    let (data_dir, wal_dir) = (paths.data_dir, paths.separate_wal());
+    let data_dir = paths.data_dir;
+    let wal_dir = paths.separate_wal();
     let member = data_dir.join(layout::MEMBER);
     let Some(undone) = undone else {
         return context.note("the interrupted restore is rolled back");
