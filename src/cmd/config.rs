@@ -104,9 +104,10 @@ pub(super) fn request_input_limit(max_request_bytes: i64) -> u64 {
 
 /// Reads a text file of requests, or stdin for `-`. The error names the file.
 pub(super) fn text_of(file: &OsStr, limit: u64) -> Result<String, String> {
-    let bytes = match file == "-" {
-        true => bounded::read(std::io::stdin(), limit),
-        false => bounded::read_file(file, limit),
+    let bytes = if file == "-" {
+        bounded::read(std::io::stdin(), limit)
+    } else {
+        bounded::read_file(file, limit)
     };
     let text = bytes.and_then(|bytes| decode_text(&bytes));
     text.map_err(|error| format!("{}: {error}", file.to_string_lossy()))

@@ -187,7 +187,10 @@ impl Error {
     }
 
     pub(crate) fn exit(&self, mode: Mode) -> Exit {
-        self.0.compat_exit.filter(|_| mode == Mode::Compat).unwrap_or(self.0.exit)
+        match mode {
+            Mode::Compat => self.0.compat_exit.unwrap_or(self.0.exit),
+            Mode::Native => self.0.exit,
+        }
     }
 
     /// Returns the text that follows `Error: `.

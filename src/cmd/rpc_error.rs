@@ -32,37 +32,42 @@ impl From<&client::Error> for Error {
 /// Returns the connection settings that can cause `error`.
 pub(crate) fn suspects(error: &client::Error) -> &'static [Setting] {
     use client::ConfigError::{CertificateWithoutKey, File, KeyMismatch, NoPem, Tls};
-    let failures = error.failures();
-    let is_unreached = |cause: &Cause| {
-        matches!(
-            cause,
-            Cause::BadAddress(_)
-                | Cause::Resolve { .. }
-                | Cause::Refused
-                | Cause::ConnectTimedOut(_)
-                | Cause::Socket(_)
-                | Cause::Proxy(_)
-                | Cause::OtherMember(_)
-                | Cause::Silent(_)
-                | Cause::NotHttp2(_)
-        )
-    };
     match error {
-        client::Error::Login(error) => suspects(error),
+        client::Error::Login(error) => return suspects(error),
         client::Error::Config(
             CertificateWithoutKey(_) | File { .. } | KeyMismatch { .. } | NoPem { .. } | Tls(_),
-        ) => &[Setting::Tls],
-        // The right credentials fail in the same way on the wrong server.
-        _ if error.is(errors::AUTH_FAILED) || error.is(errors::INVALID_AUTH_TOKEN) => {
-            &[Setting::Endpoints, Setting::Login]
-        }
-        _ if failures.iter().any(|it| it.cause.is_tls_failure()) => {
-            &[Setting::Endpoints, Setting::Tls]
-        }
-        client::Error::Unreachable(_) => &[Setting::Endpoints],
-        _ if failures.iter().any(|it| is_unreached(&it.cause)) => &[Setting::Endpoints],
-        _ => &[],
+        ) => return &[Setting::Tls],
+        _ => {}
     }
+    // The right credentials fail in the same way on the wrong server.
+    if error.is(errors::AUTH_FAILED) || error.is(errors::INVALID_AUTH_TOKEN) {
+        return &[Setting::Endpoints, Setting::Login];
+    }
+    let failures = error.failures();
+    if failures.iter().any(|failure| failure.cause.is_tls_failure()) {
+        return &[Setting::Endpoints, Setting::Tls];
+    }
+    if matches!(error, client::Error::Unreachable(_))
+        || failures.iter().any(|failure| is_unreached(&failure.cause))
+    {
+        return &[Setting::Endpoints];
+    }
+    &[]
+}
+
+fn is_unreached(cause: &Cause) -> bool {
+    matches!(
+        cause,
+        Cause::BadAddress(_)
+            | Cause::Resolve { .. }
+            | Cause::Refused
+            | Cause::ConnectTimedOut(_)
+            | Cause::Socket(_)
+            | Cause::Proxy(_)
+            | Cause::OtherMember(_)
+            | Cause::Silent(_)
+            | Cause::NotHttp2(_)
+    )
 }
 
 impl From<&WatchError> for Error {

@@ -55,13 +55,20 @@ pub(in crate::cmd) fn intercept_with(
     }
     let (name, rest) = args.split_first().filter(|(name, _)| *name == "completion")?;
     let help = command(tool).render_help().to_string();
+    if let [shell] = rest
+        && SHELLS.iter().any(|known| shell == known)
+    {
+        let written = script(rest, &style, Mode::Native, &mut io::stdout());
+        return Some(match written {
+            Ok(()) => Exit::Success,
+            Err(error) => Error::from(error).report(Mode::Native),
+        });
+    }
+    // The input of `ek-dump-logs` can have this name.
+    if std::path::Path::new(name).exists() {
+        return None;
+    }
     Some(match rest {
-        [shell] if SHELLS.iter().any(|known| shell == known) => {
-            let written = script(rest, &style, Mode::Native, &mut io::stdout());
-            written.map_or_else(|error| Error::from(error).report(Mode::Native), |()| Exit::Success)
-        }
-        // The input of `ek-dump-logs` can have this name.
-        _ if std::path::Path::new(name).exists() => return None,
         [flag] if flag == "-h" || flag == "--help" => {
             print_message(&Message { stdout: help, stderr: String::new(), exit: Exit::Success })
         }

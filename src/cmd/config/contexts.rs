@@ -378,15 +378,9 @@ impl ClusterContext {
 
     /// Returns the text of each flag that the context sets, apart from the password.
     pub(super) fn flag_values(&self) -> Vec<(Flag, String)> {
-        let text = |value| match value {
-            Value::String(text) => text,
-            Value::Array(items) => {
-                items.iter().filter_map(Value::as_str).map(csv).collect::<Vec<_>>().join(",")
-            }
-            other => other.to_string(),
-        };
         let settings = self.settings().into_iter();
-        let flags = settings.filter_map(|(key, value)| Some((Flag::named(&key)?, text(value))));
+        let flags =
+            settings.filter_map(|(key, value)| Some((Flag::named(&key)?, flag_text(value))));
         flags.filter(|(flag, _)| !matches!(flag, Flag::Password | Flag::PasswordFile)).collect()
     }
 
@@ -402,6 +396,17 @@ impl ClusterContext {
             (None, None) => return Ok(self.password.clone()),
         };
         password.map(Some).map_err(failed)
+    }
+}
+
+/// Formats a setting as the value of its flag.
+fn flag_text(value: Value) -> String {
+    match value {
+        Value::String(text) => text,
+        Value::Array(items) => {
+            items.iter().filter_map(Value::as_str).map(csv).collect::<Vec<_>>().join(",")
+        }
+        other => other.to_string(),
     }
 }
 

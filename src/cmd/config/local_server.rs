@@ -55,7 +55,8 @@ impl LocalServer {
 
     pub(crate) fn from_variables(variable: impl Fn(&str) -> Option<OsString>) -> Self {
         let text = |name| variable(name).unwrap_or_default().to_string_lossy().into_owned();
-        let (marker, own_endpoint) = (text(MARKER), text(OWN_ENDPOINT));
+        let marker = text(MARKER);
+        let own_endpoint = text(OWN_ENDPOINT);
         let current = marker.split(';').next().unwrap_or_default();
         let (items, endpoints) = current.split_once('@').unwrap_or_default();
         let is_own_endpoint = |name: &&'static str| {
@@ -133,7 +134,7 @@ pub(crate) fn marker_after(
 
 fn join(endpoints: &str, item_of: impl Fn(&str) -> Option<String>) -> Option<String> {
     let items = Vec::from_iter(CREDENTIAL_VARIABLES.into_iter().filter_map(item_of)).join(",");
-    (!items.is_empty()).then(|| format!("{items}@{endpoints}"))
+    if items.is_empty() { None } else { Some(format!("{items}@{endpoints}")) }
 }
 
 fn item(variable: &str, value: &OsStr) -> String {

@@ -35,7 +35,9 @@ impl Variables {
     /// The variables in `known` belong to the command, and cause no issue.
     pub(crate) fn read(line: &Inherited, known: &[&str]) -> Self {
         let is_ours = |name: &OsStr| {
-            name.as_bytes().strip_prefix(PREFIX.as_bytes()).is_some_and(|it| it.starts_with(b"_"))
+            name.as_bytes()
+                .strip_prefix(PREFIX.as_bytes())
+                .is_some_and(|rest| rest.starts_with(b"_"))
         };
         let ours = Vec::from_iter(super::whole_environment().filter(|(name, _)| is_ours(name)));
         Self::parse(line, known, &ours, LocalServer::from_environment())
@@ -48,7 +50,8 @@ impl Variables {
         local: LocalServer,
     ) -> Self {
         let flags = BTreeMap::from_iter(line.names().map(|flag| (flag, variable_of(flag))));
-        let (mut merged, mut issues) = (line.clone(), Vec::new());
+        let mut merged = line.clone();
+        let mut issues = Vec::new();
         for (flag, variable) in flags.iter().filter(|(flag, _)| !line.is_given(flag)) {
             let found = variables.iter().find(|(name, _)| name == OsStr::new(variable));
             if let Some((_, value)) = found.filter(|(_, value)| !value.is_empty())
@@ -62,7 +65,8 @@ impl Variables {
             let is_known = flag.is_some() || known.iter().any(|known| name == OsStr::new(known));
             if let Some((flag, variable)) = flag.filter(|(flag, _)| line.is_given(flag)) {
                 let differs = !value.is_empty() && !line.has_value(flag, value.as_bytes());
-                let (variable, flag) = (variable.clone(), (*flag).to_owned());
+                let variable = variable.clone();
+                let flag = (*flag).to_owned();
                 issues.push(VariableIssue::Shadowed { variable, flag, differs });
             } else if !is_known || value.is_empty() {
                 let text = format!("{}={}", name.to_string_lossy(), value.to_string_lossy());

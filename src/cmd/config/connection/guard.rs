@@ -36,15 +36,18 @@ impl Guard {
 
 fn names_endpoint(flags: &Layer, context: &ClusterContext) -> bool {
     let urls = flags.texts(Flag::Endpoints);
-    let is_same = |url: &String, saved: &String| {
-        // A tunnel and a local server can take turns on one port. Elsewhere, the address decides,
-        // because etcd can serve both kinds of client on it.
-        let is_local = is_loopback(&Endpoint::parse(url, false).name);
-        let saved_tls = uses_tls(saved, &context.endpoints, context.has_tls());
-        let differs = uses_tls(url, &urls, false).zip(saved_tls).is_some_and(|(a, b)| a != b);
-        same_address(saved, url) && !(is_local && differs)
-    };
+    let is_same = |url: &String, saved: &String| is_same_endpoint(url, &urls, saved, context);
     urls.iter().any(|url| context.endpoints.iter().any(|saved| is_same(url, saved)))
+}
+
+/// Compares `url`, which is one of `urls`, with `saved`, which is an endpoint of `context`.
+fn is_same_endpoint(url: &str, urls: &[String], saved: &str, context: &ClusterContext) -> bool {
+    // A tunnel and a local server can take turns on one port. Elsewhere, the address decides,
+    // because etcd can serve both kinds of client on it.
+    let is_local = is_loopback(&Endpoint::parse(url, false).name);
+    let saved_tls = uses_tls(saved, &context.endpoints, context.has_tls());
+    let differs = uses_tls(url, urls, false).zip(saved_tls).is_some_and(|(a, b)| a != b);
+    same_address(saved, url) && !(is_local && differs)
 }
 
 /// Returns whether `url` uses TLS in the list `urls`, or `None` if a flag or a variable decides that.
@@ -52,7 +55,8 @@ fn uses_tls(url: &str, urls: &[String], has_settings: bool) -> Option<bool> {
     // All endpoints use TLS if the first one does.
     let first = urls.first()?;
     let uses = |settings| [first, url].iter().any(|url| Endpoint::parse(url, settings).tls);
-    (uses(has_settings) == uses(true)).then(|| uses(true))
+    let with_settings = uses(true);
+    if uses(has_settings) == with_settings { Some(with_settings) } else { None }
 }
 
 /// A Pod without a namespace or a kubectl context may be the saved one.

@@ -26,9 +26,8 @@ pub(super) struct Inputs {
 impl Inputs {
     pub(super) fn new(line: &Inherited, variables: Variables) -> Self {
         let Variables { given, local, .. } = variables;
-        let source = |flag: Flag| match local.has_set(flag.variable()) {
-            true => Source::LocalServer,
-            false => Source::Variable,
+        let source = |flag: Flag| {
+            if local.has_set(flag.variable()) { Source::LocalServer } else { Source::Variable }
         };
         let variables = Layer::new(&given, source);
         Self { line: Layer::new(&line.given, |_| Source::Flag), variables, local }

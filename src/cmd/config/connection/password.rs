@@ -27,7 +27,9 @@ impl PendingPassword {
                     .suspect(&[Setting::Login])
             })?),
             Self::Context { name, mut context } => {
-                context.password_command.take_if(|_| !may_prompt);
+                if !may_prompt {
+                    context.password_command = None;
+                }
                 context.password(&name).map_err(Error::usage)?
             }
         };

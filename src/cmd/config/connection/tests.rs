@@ -105,7 +105,7 @@ fn source(connection: &Connection, flag: &str) -> String {
     let found =
         Layer::new(&connection.flags.given, |_| Source::Flag).texts(Flag::named(flag).unwrap());
     let is_local_context = found == [EKD] && connection.context.as_deref() == Some(label);
-    let expected = Vec::from_iter((label != "-").then(|| value(flag, label)));
+    let expected = if label == "-" { Vec::new() } else { vec![value(flag, label)] };
     assert!(found == expected || is_local_context, "--{flag} is {found:?}, from {label}");
     label.to_owned()
 }
@@ -118,7 +118,8 @@ fn outcomes(scene: &Scene) -> (String, [String; 6], [String; 6]) {
     let endpoints = source(&plain, "endpoints");
     let alone =
         |flag| INPUTS.map(|it| source(&scene.clone().with(flag, it).resolve().unwrap(), flag));
-    let (logins, files) = (alone("user"), alone("cacert"));
+    let logins = alone("user");
+    let files = alone("cacert");
     // No setting may depend on how another one is given.
     for (login_input, login) in INPUTS.iter().zip(&logins) {
         for first in 0..INPUTS.len() {
@@ -144,7 +145,9 @@ fn row(head: [&str; 4], logins: &[impl AsRef<str>], files: &[impl AsRef<str>]) -
     fn cells(cells: &[impl AsRef<str>]) -> String {
         Vec::from_iter(cells.iter().map(|cell| format!("{:8}", cell.as_ref()))).join(" ")
     }
-    let ([current, named, given, used], logins, files) = (head, cells(logins), cells(files));
+    let [current, named, given, used] = head;
+    let logins = cells(logins);
+    let files = cells(files);
     let line = format!("{current:8} {named:16} {given:9} | {used:9} | {logins:53} | {files}");
     format!("{}\n", line.trim_end())
 }
