@@ -16,10 +16,10 @@ use crate::cmd::number::{decimal, hex};
 use crate::cmd::output::json::{self, Object};
 use crate::cmd::output::stderr;
 use crate::inspect::db::{
-    Fault, Kind, Meta, MissingHeader, Page, PageError, PageHeader, Pgid, Reader, Tx, each_page,
-    reachable, read_page,
+    Fault, Kind, Meta, MissingHeader, Page, PageError, PageHeader, Pgid, Reached, Reader, Tx,
+    each_page, reachable, read_page,
 };
-use crate::inspect::{OpenError, with_database, with_steady_database};
+use crate::inspect::{Database, OpenError, with_database, with_steady_database};
 
 const RULE: &str = "===============================================";
 
@@ -130,6 +130,31 @@ fn explain_page(job: &Job, tx: &Tx<'_>, id: Pgid, fail: DumpError) -> DumpError 
 
 pub(super) fn show(job: &Job, args: &PageArgs, out: &mut dyn Write) -> Result<(), DumpError> {
     let ids = page_ids(job, &args.args)?;
+    check_page_args(job, args, &ids)?;
+    let undecoded = Undecoded::default();
+    let failed = with_steady_database(&job.path, &job.opening, |db| {
+        let decoder = args.decode.then(|| PageDecoder::new(db.tx(), &undecoded));
+        let mut printer =
+            PagePrinter { job, args, db, decoder, reached: None, failed: 0, text: Vec::new() };
+        if args.all {
+            printer.print_all(out)?;
+        } else {
+            printer.print_each(&ids, out)?;
+        }
+        Ok::<_, DumpError>(printer.failed)
+    })?;
+    let mut problems = Vec::new();
+    if failed > 0 {
+        problems.push(format!("{} could not be shown", count(failed, "page")));
+    }
+    problems.extend(undecoded.end());
+    if problems.is_empty() {
+        return Ok(());
+    }
+    Err(DumpError::Found(format!("{}: {}", job.path.display(), problems.join(", and "))))
+}
+
+fn check_page_args(job: &Job, args: &PageArgs, ids: &[Pgid]) -> Result<(), DumpError> {
     if ids.is_empty() && !args.all {
         return Err(job.fail("page id required", || "expected page ids, or --all".to_owned()));
     }
@@ -143,98 +168,141 @@ pub(super) fn show(job: &Job, args: &PageArgs, out: &mut dyn Write) -> Result<()
     if args.decode && args.format_value != "auto" {
         return Err(failure("--decode cannot be used with --format-value"));
     }
-    let undecoded = Undecoded::default();
-    let mut failed = 0u64;
-    let mut reached = None;
-    let terminal = job.is_terminal;
-    let mut text = Vec::new();
-    with_steady_database(&job.path, &job.opening, |db| {
-        let reader = db.reader();
-        let decoder = args.decode.then(|| PageDecoder::new(db.tx(), &undecoded));
-        let decoder = decoder.as_ref();
-        let mut one = |id: Pgid, text: &mut Vec<u8>| -> Result<u64, DumpError> {
-            let before = text.len();
-            let shown = match job.form {
-                Form::Text => page_text(reader, id, &args.format_value, terminal, decoder, text),
-                Form::Json => read_page(reader, id).map_err(DumpError::from).and_then(|page| {
-                    json::line(job.encoding, text, |it| page_json(reader, &page, decoder, it))?;
-                    Ok(page.header().overflow.into())
-                }),
-            };
-            let overflow = match (shown, job.form) {
-                (Ok(overflow), _) => overflow,
-                // bbolt prints the error to stdout and continues.
-                (Err(fail), _) if !job.is_native() => {
-                    writeln!(text, "Prining page {id} failed: {fail}. Continuing...")?;
-                    0
-                }
-                (Err(fail), form) => {
-                    // A former overflow page of a freed page has no header, which is not damage.
-                    let headless =
-                        args.all && matches!(fail, DumpError::Page(PageError::Id { .. }));
-                    if reached.is_none() && headless {
-                        reached = Some(reachable(&db.tx()).map_err(OpenError::from)?);
-                    }
-                    let free = headless && reached.as_ref().is_some_and(|tree| !tree.contains(id));
-                    let fail = job.display(if args.all {
-                        with_location(job, reader, id, fail)
-                    } else {
-                        explain_page(job, &db.tx(), id, fail)
-                    });
-                    match form {
-                        Form::Text if free => {
-                            writeln!(text, "Page ID:    {id}\nFree page without a header\n")?;
-                        }
-                        Form::Text => {
-                            out.write_all(text)?;
-                            text.clear();
-                            out.flush()?;
-                            // If stderr is unwritable, the exit code still reports the failure.
-                            let _ = writeln!(stderr(), "ek-dump-db: {fail}");
-                        }
-                        Form::Json => {
-                            text.truncate(before);
-                            let line = serde_json::json!({
-                                "id": id.0, "free": free, "error": fail,
-                            });
-                            writeln!(text, "{line}")?;
-                        }
-                    }
-                    failed += u64::from(!free);
-                    0
-                }
-            };
-            out.write_all(text)?;
-            text.clear();
-            Ok(overflow)
-        };
-        if args.all {
-            let mut id = 0;
-            // A damaged high-water mark can be huge. Stop one page past the end of the file, so
-            // that truncation is still reported.
-            let hwm = db.tx().meta().hwm.0.min(reader.file_pages().saturating_add(1));
-            while id < hwm {
-                if id > 0 && job.form == Form::Text {
-                    writeln!(text, "{RULE}")?;
-                }
-                id += one(Pgid(id), &mut text)? + 1;
+    Ok(())
+}
+
+/// Prints the pages of one `page` command, and goes on after one that cannot be read.
+struct PagePrinter<'a, 'i> {
+    job: &'a Job,
+    args: &'a PageArgs,
+    db: &'a Database<'i>,
+    decoder: Option<PageDecoder<'a, 'i>>,
+    /// The pages of the tree. They are found when the first page without a header needs them.
+    reached: Option<Reached>,
+    /// The number of pages that could not be shown.
+    failed: u64,
+    /// The output that is not written yet.
+    text: Vec<u8>,
+}
+
+impl PagePrinter<'_, '_> {
+    fn print_all(&mut self, out: &mut dyn Write) -> Result<(), DumpError> {
+        // A damaged high-water mark can be huge. Stop one page past the end of the file, so
+        // that truncation is still reported.
+        let hwm = self.db.tx().meta().hwm.0.min(self.db.reader().file_pages().saturating_add(1));
+        let mut id = 0;
+        while id < hwm {
+            if id > 0 {
+                self.append_rule()?;
             }
-        } else {
-            for (index, id) in ids.iter().enumerate() {
-                if index > 0 && job.form == Form::Text {
-                    writeln!(text, "{RULE}")?;
-                }
-                one(*id, &mut text)?;
+            let overflow = self.print(Pgid(id), out)?;
+            id += overflow + 1;
+        }
+        Ok(())
+    }
+
+    fn print_each(&mut self, ids: &[Pgid], out: &mut dyn Write) -> Result<(), DumpError> {
+        for (index, id) in ids.iter().enumerate() {
+            if index > 0 {
+                self.append_rule()?;
+            }
+            self.print(*id, out)?;
+        }
+        Ok(())
+    }
+
+    fn append_rule(&mut self) -> io::Result<()> {
+        if self.job.form == Form::Text {
+            writeln!(self.text, "{RULE}")?;
+        }
+        Ok(())
+    }
+
+    /// Prints a page or its error, and returns the number of overflow pages to skip.
+    fn print(&mut self, id: Pgid, out: &mut dyn Write) -> Result<u64, DumpError> {
+        let start = self.text.len();
+        let overflow = match self.append_page(id) {
+            Ok(overflow) => overflow,
+            // bbolt prints the error to stdout and continues.
+            Err(fail) if !self.job.is_native() => {
+                writeln!(self.text, "Prining page {id} failed: {fail}. Continuing...")?;
+                0
+            }
+            Err(fail) => {
+                self.report_failure(id, fail, start, out)?;
+                0
+            }
+        };
+        out.write_all(&self.text)?;
+        self.text.clear();
+        Ok(overflow)
+    }
+
+    /// Appends a page as text or JSON, and returns its number of overflow pages.
+    fn append_page(&mut self, id: Pgid) -> Result<u64, DumpError> {
+        let job = self.job;
+        let reader = self.db.reader();
+        let decoder = self.decoder.as_ref();
+        let text = &mut self.text;
+        match job.form {
+            Form::Text => {
+                page_text(reader, id, &self.args.format_value, job.is_terminal, decoder, text)
+            }
+            Form::Json => {
+                let page = read_page(reader, id)?;
+                json::line(job.encoding, text, |object| page_json(reader, &page, decoder, object))?;
+                Ok(page.header().overflow.into())
             }
         }
-        Ok::<_, DumpError>(())
-    })?;
-    let pages = (failed > 0).then(|| format!("{} could not be shown", count(failed, "page")));
-    let problems: Vec<_> = pages.into_iter().chain(undecoded.end()).collect();
-    if problems.is_empty() {
-        return Ok(());
     }
-    Err(DumpError::Found(format!("{}: {}", job.path.display(), problems.join(", and "))))
+
+    /// Reports a page that could not be shown. Its partial output begins at `start` in `self.text`.
+    fn report_failure(
+        &mut self,
+        id: Pgid,
+        fail: DumpError,
+        start: usize,
+        out: &mut dyn Write,
+    ) -> Result<(), DumpError> {
+        let job = self.job;
+        // A former overflow page of a freed page has no header, which is not damage.
+        let lacks_header = matches!(fail, DumpError::Page(PageError::Id { .. }));
+        let is_free = self.args.all && lacks_header && !self.is_in_tree(id)?;
+        let fail = if self.args.all {
+            with_location(job, self.db.reader(), id, fail)
+        } else {
+            explain_page(job, &self.db.tx(), id, fail)
+        };
+        let message = job.display(fail);
+        match job.form {
+            Form::Text if is_free => {
+                writeln!(self.text, "Page ID:    {id}\nFree page without a header\n")?;
+            }
+            Form::Text => {
+                out.write_all(&self.text)?;
+                self.text.clear();
+                out.flush()?;
+                // If stderr is unwritable, the exit code still reports the failure.
+                let _ = writeln!(stderr(), "ek-dump-db: {message}");
+            }
+            Form::Json => {
+                self.text.truncate(start);
+                let line = serde_json::json!({ "id": id.0, "free": is_free, "error": message });
+                writeln!(self.text, "{line}")?;
+            }
+        }
+        if !is_free {
+            self.failed += 1;
+        }
+        Ok(())
+    }
+
+    fn is_in_tree(&mut self, id: Pgid) -> Result<bool, OpenError> {
+        if self.reached.is_none() {
+            self.reached = Some(reachable(&self.db.tx())?);
+        }
+        Ok(self.reached.as_ref().is_some_and(|tree| tree.contains(id)))
+    }
 }
 
 fn fault(reader: &Reader<'_>, page: &Page<'_>) -> impl Fn(Fault) -> DumpError {
