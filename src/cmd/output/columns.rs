@@ -1,4 +1,4 @@
-//! Lays out a table without borders, within a given width.
+//! Lays out tables without borders, and breaks text into lines of a given width.
 
 use std::io::{self, Write};
 
@@ -19,18 +19,44 @@ struct Cell {
 
 #[derive(Debug, Clone)]
 struct Column {
-    /// The first cell is the heading.
+    /// The first cell is the heading, except in [`align`].
     cells: Vec<Cell>,
     width: usize,
+    /// The spaces that follow the column.
+    gap: usize,
     aligns_right: bool,
 }
 
 impl Column {
     fn new(cells: Vec<Cell>) -> Self {
-        let width = cells.iter().map(|cell| cell.text.width()).max().unwrap_or(0);
+        let width = widest(&cells);
         let aligns_right = is_numeric(cells[1..].iter().map(|cell| cell.text.as_str()));
-        Self { cells, width, aligns_right }
+        Self { cells, width, gap: GAP, aligns_right }
     }
+
+    /// Returns a left-aligned column without a heading. If it is empty, it takes no room.
+    fn plain<'t>(texts: impl Iterator<Item = &'t String>) -> Self {
+        let cells: Vec<_> =
+            texts.map(|text| Cell { color: Color::Plain, text: single_line(text) }).collect();
+        let width = widest(&cells);
+        let gap = if width == 0 { 0 } else { GAP };
+        Self { cells, width, gap, aligns_right: false }
+    }
+
+    /// Appends `text`, which is one line of the cell in `row`, with its padding and the gap.
+    fn push_padded(&self, row: usize, text: &str, line: &mut String) {
+        let padding = self.width.saturating_sub(text.width());
+        let left = if self.aligns_right { padding } else { 0 };
+        line.push_str(&" ".repeat(left));
+        if !text.is_empty() {
+            line.push_str(&self.cells[row].color.paint(text).to_string());
+        }
+        line.push_str(&" ".repeat(padding - left + self.gap));
+    }
+}
+
+fn widest(cells: &[Cell]) -> usize {
+    cells.iter().map(|cell| cell.text.width()).max().unwrap_or(0)
 }
 
 #[derive(Debug)]
@@ -38,15 +64,16 @@ pub(super) struct Columns(Vec<Column>);
 
 impl Columns {
     pub(super) fn new(headings: &[&str], rows: &[Vec<String>]) -> Self {
-        let column = |(index, heading): (usize, &&str)| {
+        let mut columns = Vec::new();
+        for (index, heading) in headings.iter().enumerate() {
             let mut cells = vec![Cell { color: Color::Heading, text: title(heading) }];
             for row in rows {
                 let (color, text) = color::strip(row.get(index).map_or("", String::as_str));
                 cells.push(Cell { color, text: escape_for_terminal(&single_line(&text)) });
             }
-            Column::new(cells)
-        };
-        Self(headings.iter().enumerate().map(column).collect())
+            columns.push(Column::new(cells));
+        }
+        Self(columns)
     }
 
     pub(super) fn width(&self) -> usize {
@@ -73,7 +100,9 @@ impl Columns {
         let texts = |index| self.row(index).map(|cell| cell.text.as_str()).collect();
         let lines: Vec<Vec<&str>> = (0..self.height()).map(texts).collect();
         if let Some(widths) = fit::column_widths(&lines, width) {
-            self.0.iter_mut().zip(widths).for_each(|(column, width)| column.width = width);
+            for (column, width) in self.0.iter_mut().zip(widths) {
+                column.width = width;
+            }
             return self.write(out);
         }
         let column = |index| Column::new(self.row(index).cloned().collect());
@@ -96,7 +125,8 @@ impl Columns {
     /// that names every row, which a column of marks such as `*` does not.
     fn split(&self, width: usize) -> Option<Vec<Self>> {
         let is_name = |cell: &Cell| cell.text.contains(char::is_alphanumeric);
-        let at = self.0.iter().position(|it| it.cells[1..].iter().all(is_name)).unwrap_or(0);
+        let names_every_row = |column: &Column| column.cells[1..].iter().all(is_name);
+        let at = self.0.iter().position(names_every_row).unwrap_or(0);
         let first = self.0.get(at)?;
         let rest = self.0[..at].iter().chain(&self.0[at + 1..]);
         let mut parts = vec![Self(vec![first.clone()])];
@@ -111,24 +141,28 @@ impl Columns {
 
     fn write(&self, out: &mut dyn Write) -> io::Result<()> {
         for row in 0..self.height() {
-            let wrapped: Vec<_> =
-                self.0.iter().map(|column| wrap(&column.cells[row].text, column.width)).collect();
-            for at in 0..wrapped.iter().map(Vec::len).max().unwrap_or(0) {
-                let mut line = String::new();
-                for (column, parts) in self.0.iter().zip(&wrapped) {
-                    let text = parts.get(at).copied().unwrap_or_default();
-                    let padding = column.width.saturating_sub(text.width());
-                    let left = if column.aligns_right { padding } else { 0 };
-                    line += &" ".repeat(left);
-                    if !text.is_empty() {
-                        line += &column.cells[row].color.paint(text).to_string();
-                    }
-                    line += &" ".repeat(padding - left + GAP);
-                }
-                writeln!(out, "{}", line.trim_end())?;
+            for line in self.lines(row) {
+                writeln!(out, "{line}")?;
             }
         }
         Ok(())
+    }
+
+    /// Returns the lines of a row. It has several if a cell is wider than its column.
+    fn lines(&self, row: usize) -> Vec<String> {
+        let wrapped: Vec<_> =
+            self.0.iter().map(|column| wrap(&column.cells[row].text, column.width)).collect();
+        let height = wrapped.iter().map(Vec::len).max().unwrap_or(0);
+        let mut lines = Vec::new();
+        for at in 0..height {
+            let mut line = String::new();
+            for (column, parts) in self.0.iter().zip(&wrapped) {
+                column.push_padded(row, parts.get(at).copied().unwrap_or_default(), &mut line);
+            }
+            line.truncate(line.trim_end().len());
+            lines.push(line);
+        }
+        lines
     }
 
     /// Writes each row as a block with one line per column.
@@ -147,6 +181,14 @@ impl Columns {
     }
 }
 
+/// Escapes the cells, and pads them into columns without headings. Returns one line for each row.
+pub(crate) fn align(rows: &[Vec<String>]) -> Vec<String> {
+    let count = rows.first().map_or(0, Vec::len);
+    let column = |index: usize| Column::plain(rows.iter().map(|row| &row[index]));
+    let table = Columns((0..count).map(column).collect());
+    (0..table.height()).flat_map(|row| table.lines(row)).collect()
+}
+
 /// Splits `text` into lines of at most `width` columns, at spaces where it can.
 pub(super) fn wrap(mut text: &str, width: usize) -> Vec<&str> {
     if text.width() <= width {
@@ -154,12 +196,7 @@ pub(super) fn wrap(mut text: &str, width: usize) -> Vec<&str> {
     }
     let mut lines = Vec::new();
     while !text.is_empty() {
-        let mut used = 0;
-        let overflow = text.char_indices().find(|(at, character)| {
-            used += character.width().unwrap_or(0);
-            used > width && *at > 0
-        });
-        let (line, rest) = match overflow {
+        let (line, rest) = match find_overflow(text, width) {
             None => (text, ""),
             Some((end, character)) => match text[..end + character.len_utf8()].rfind(' ') {
                 Some(space @ 1..) => (&text[..space], &text[space + 1..]),
@@ -170,6 +207,56 @@ pub(super) fn wrap(mut text: &str, width: usize) -> Vec<&str> {
         text = rest;
     }
     lines
+}
+
+/// Splits `text` only at spaces, so a long word can exceed `width`. The text can be painted.
+pub(super) fn wrap_words(text: &str, width: usize) -> Vec<String> {
+    let mut lines = Vec::new();
+    let mut line = String::new();
+    let mut used = 0;
+    for word in text.split(' ') {
+        let length = unpainted_length(word);
+        if used > 0 && used + length > width {
+            lines.push(std::mem::take(&mut line));
+            used = 0;
+        }
+        used += length + 1;
+        line.push_str(word);
+        line.push(' ');
+    }
+    lines.push(line);
+    lines
+}
+
+/// Returns the number of bytes in `text`, without its color markers.
+pub(super) fn unpainted_length(text: &str) -> usize {
+    color::strip(text).1.len()
+}
+
+/// Splits a word that is wider than `width`, after a comma or a slash if it has one.
+pub(crate) fn split_word(mut word: &str, width: usize) -> Vec<&str> {
+    let mut pieces = Vec::new();
+    while let Some((limit, _)) = find_overflow(word, width) {
+        let separator = word[..limit].rfind(',').or(word[..limit].rfind('/'));
+        let (piece, rest) = word.split_at(separator.map_or(limit, |at| at + 1));
+        pieces.push(piece);
+        word = rest;
+    }
+    pieces.push(word);
+    pieces
+}
+
+/// Returns the first character that ends beyond `width` columns, and its offset. It is never the
+/// first of `text`, so that a line cannot be empty.
+fn find_overflow(text: &str, width: usize) -> Option<(usize, char)> {
+    let mut used = 0;
+    for (at, character) in text.char_indices() {
+        used += character.width().unwrap_or(0);
+        if used > width && at > 0 {
+            return Some((at, character));
+        }
+    }
+    None
 }
 
 #[cfg(test)]
@@ -192,6 +279,13 @@ mod tests {
             Columns::new(&["key", "error", "size"], &rows).write_within(&mut out, width).unwrap();
             assert_eq!(String::from_utf8(out).unwrap(), expected);
         }
+    }
+
+    #[test]
+    fn aligned_rows_give_an_empty_column_no_room() {
+        let rows = [["a\n", "", "7"], ["世界", "", "10"], ["b", "", ""]];
+        let rows = rows.map(|row| row.map(String::from).to_vec());
+        assert_eq!(align(&rows), ["a\\n   7", "世界  10", "b"]);
     }
 
     proptest! {

@@ -5,7 +5,7 @@ use std::io::{self, Write};
 use unicode_width::UnicodeWidthStr;
 
 use super::color;
-use super::columns::{GAP, wrap};
+use super::columns::{GAP, unpainted_length, wrap, wrap_words};
 use super::table::is_quantity;
 
 /// A longer word, such as a key or a value, may be split in a table. An address never is.
@@ -24,20 +24,12 @@ pub(crate) fn paragraph(
     text: &str,
     width: usize,
 ) -> io::Result<()> {
-    let length = |text: &str| color::strip(text).1.len();
-    let indent = length(prefix);
-    let mut line = prefix.to_owned();
-    let mut used = indent;
-    for word in text.split(' ') {
-        if used > indent && used + length(word) > width {
-            writeln!(out, "{}", line.trim_end())?;
-            (line, used) = (" ".repeat(indent), indent);
-        }
-        used += length(word) + 1;
-        line.push_str(word);
-        line.push(' ');
+    let indent = " ".repeat(unpainted_length(prefix));
+    for (at, words) in wrap_words(text, width.saturating_sub(indent.len())).iter().enumerate() {
+        let line = format!("{}{words}", if at == 0 { prefix } else { &indent });
+        writeln!(out, "{}", line.trim_end())?;
     }
-    writeln!(out, "{}", line.trim_end())
+    Ok(())
 }
 
 /// Like [`paragraph`], but also splits a long word. Only `prefix` can be painted.

@@ -6,7 +6,7 @@
 mod blocked;
 pub(crate) mod cluster;
 pub(crate) mod color;
-mod columns;
+pub(crate) mod columns;
 pub(crate) mod diff;
 pub(crate) mod endpoint;
 pub(crate) mod fields;

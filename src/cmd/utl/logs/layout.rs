@@ -2,10 +2,11 @@
 
 use std::io::{self, Write};
 
-use unicode_width::{UnicodeWidthChar, UnicodeWidthStr};
+use unicode_width::UnicodeWidthStr;
 
 use super::clock::Clock;
 use crate::base::text::count;
+use crate::cmd::output::columns::{align, split_word};
 use crate::cmd::output::fit::paragraph;
 use crate::cmd::output::single_line;
 use crate::deployment::server_log::{Options, Report, Span};
@@ -111,7 +112,7 @@ impl<'a> Printer<'a> {
         rows: &[Vec<String>],
         after: impl Fn(&mut Self, usize) -> io::Result<()>,
     ) -> io::Result<()> {
-        let lines = align(rows.to_vec());
+        let lines = align(rows);
         let fits = self.fits(indent.len(), &lines);
         for (index, (cells, line)) in rows.iter().zip(lines).enumerate() {
             if fits {
@@ -128,7 +129,7 @@ impl<'a> Printer<'a> {
     /// `heading: value` instead.
     pub(super) fn table(&mut self, mut rows: Vec<Vec<String>>) -> io::Result<()> {
         const INDENT: &str = "  ";
-        if !self.fits(INDENT.len(), &align(rows.clone())) {
+        if !self.fits(INDENT.len(), &align(&rows)) {
             let headings = rows.remove(0);
             for row in &mut rows {
                 for (cell, heading) in row.iter_mut().zip(&headings) {
@@ -177,35 +178,4 @@ fn shared_domain(report: &Report) -> Option<&str> {
         }
     }
     None
-}
-
-/// Splits a word that is wider than `room`, after a slash or a comma if it has one.
-fn split_word(mut word: &str, room: usize) -> Vec<&str> {
-    let mut pieces = Vec::new();
-    loop {
-        let mut columns = 0;
-        let Some(limit) = word.find(|it: char| {
-            columns += it.width().unwrap_or(0);
-            columns > room
-        }) else {
-            pieces.push(word);
-            return pieces;
-        };
-        let end = word[..limit].rfind(',').or(word[..limit].rfind('/')).map_or(limit, |at| at + 1);
-        pieces.push(&word[..end]);
-        word = &word[end..];
-    }
-}
-
-/// Escapes the cells, and pads them into columns. An empty column takes no room.
-pub(super) fn align(mut rows: Vec<Vec<String>>) -> Vec<String> {
-    rows.iter_mut().flatten().for_each(|cell| *cell = single_line(cell));
-    for column in 0..rows.first().map_or(0, Vec::len) {
-        if let Some(width @ 1..) = rows.iter().map(|row| row[column].width()).max() {
-            for cell in rows.iter_mut().map(|row| &mut row[column]) {
-                cell.push_str(&" ".repeat(width + 2 - cell.width()));
-            }
-        }
-    }
-    rows.iter().map(|row| row.concat().trim_end().to_owned()).collect()
 }

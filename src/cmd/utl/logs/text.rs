@@ -7,11 +7,12 @@ use std::time::Duration;
 use unicode_width::UnicodeWidthStr;
 
 use super::clock::{after, dated_range, duration};
-use super::layout::{MAX_PATH_COLUMNS, Printer, align, shared_directory, times};
+use super::layout::{MAX_PATH_COLUMNS, Printer, shared_directory, times};
 use super::strips;
 use crate::base::calendar::utc_minute;
 use crate::base::causes::{CauseId, Group};
 use crate::base::text::count;
+use crate::cmd::output::columns::align;
 use crate::cmd::output::humanize;
 use crate::deployment::server_log::{
     Event, EventKind, MAX_LINE_BYTES, Options, Phase, Problem, Report,
@@ -275,7 +276,7 @@ impl Printer<'_> {
                 long_names.push(None);
             }
         }
-        for (name, strip) in long_names.iter().zip(align(rows)) {
+        for (name, strip) in long_names.iter().zip(align(&rows)) {
             if let Some(name) = name {
                 self.line("  ", name)?;
             }
