@@ -196,7 +196,6 @@ fn hint(error: &client::Error) -> Option<&'static str> {
     if error.status().is_some_and(|status| status.code == Code::Unimplemented) {
         return version_hint(text);
     }
-    let failures = error.failures();
     match (error.outcome(), has_leaderless_member(error)) {
         (Outcome::Unknown, true) => {
             return Some(
@@ -215,6 +214,12 @@ fn hint(error: &client::Error) -> Option<&'static str> {
         }
         _ => {}
     }
+    connection_hint(error)
+}
+
+/// Returns the hint for the way in which the endpoints failed.
+fn connection_hint(error: &client::Error) -> Option<&'static str> {
+    let failures = error.failures();
     let is_silent = failures.iter().any(|failure| matches!(failure.cause, Cause::Silent(_)));
     let all_timed_out = failures.iter().all(|it| matches!(it.cause, Cause::ConnectTimedOut(_)));
     let specific = failures.iter().find_map(|failure| match &failure.cause {

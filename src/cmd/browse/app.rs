@@ -245,7 +245,8 @@ impl App {
                 self.update(Update::Alive { revision, behind: false });
             }
             Update::Alive { revision, behind } => {
-                (self.revision, self.heartbeat) = (revision, self.ticks);
+                self.revision = revision;
+                self.heartbeat = self.ticks;
                 self.status =
                     if behind { Status::Stale("catching up".into()) } else { Status::Live };
             }
@@ -259,7 +260,8 @@ impl App {
                     });
                     if self.detail.subject.as_ref().is_some_and(|subject| subject.key == change.key)
                     {
-                        (self.detail.changed, self.detail.outdated) = (true, true);
+                        self.detail.changed = true;
+                        self.detail.outdated = true;
                     }
                 }
             }
@@ -369,7 +371,8 @@ impl App {
             match request {
                 Request::Check(listing) => _ = self.checked.insert(listing.prefix.clone()),
                 Request::Detail(_) => {
-                    (self.detail.requested, self.detail.changed) = (Some(self.ticks), false)
+                    self.detail.requested = Some(self.ticks);
+                    self.detail.changed = false;
                 }
                 Request::List(_) | Request::Find(_) => {}
             }

@@ -193,11 +193,14 @@ impl App {
     }
 
     fn find(&mut self, query: Query) {
-        (self.results, self.detail_focused) = (Some(Results::new(query)), false);
+        self.results = Some(Results::new(query));
+        self.detail_focused = false;
     }
 
     fn go_to(&mut self, path: Vec<u8>) {
-        (self.target, self.results, self.detail_focused) = (Some(path), None, false);
+        self.target = Some(path);
+        self.results = None;
+        self.detail_focused = false;
     }
 
     fn step(&mut self, rows: isize) {

@@ -121,7 +121,8 @@ fn interact(
     while !screen.saw_panic() {
         if ticked.elapsed() >= TICK {
             app.tick();
-            (ticked, changed) = (Instant::now(), true);
+            ticked = Instant::now();
+            changed = true;
         }
         if urgent || changed && drawn.elapsed() >= FRAME {
             for request in app.requests() {
@@ -129,7 +130,9 @@ fn interact(
                 let _ = lanes[request.lane()].send(request);
             }
             terminal.draw(|frame| draw(frame, &mut app))?;
-            (drawn, urgent, changed) = (Instant::now(), false, false);
+            drawn = Instant::now();
+            urgent = false;
+            changed = false;
         }
         let first = messages.recv_timeout(FRAME).ok();
         let mut actions = Vec::new();

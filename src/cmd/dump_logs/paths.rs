@@ -23,7 +23,9 @@ pub(super) struct Paths {
 impl Paths {
     /// Limits the input to one segment file.
     pub(super) fn select_segment(&mut self, file: PathBuf) {
-        (self.snap, self.wal, self.is_segment) = (None, file, true);
+        self.snap = None;
+        self.wal = file;
+        self.is_segment = true;
     }
 
     /// Replaces the temporary path of an unpacked input in `message` with the input's name.

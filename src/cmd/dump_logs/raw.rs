@@ -1,12 +1,13 @@
 //! `--raw`: prints every record in the order written, including overwritten entries.
 
-use std::io::Write;
+use std::io::{self, Write};
+use std::path::Path;
 use std::sync::Arc;
 use std::{panic, thread};
 
 use crate::cmd::{Exit, Mode};
 use crate::inspect::logs::{
-    BreakKind, Content, Located, Log, OpenError, RawLog, RecordKind, open_raw,
+    BreakKind, Content, Located, Log, OpenError, RawLog, RecordKind, Verdict, open_raw,
 };
 use crate::pb::fields::{
     ETCDSERVERPB_METADATA, Message, RAFTPB_ENTRY, RAFTPB_HARDSTATE, WALPB_SNAPSHOT,
@@ -33,25 +34,13 @@ pub(super) fn dump(
     let RawLog { log, unopened, others } = match opened {
         Ok(opened) => opened,
         Err(OpenError::Folder { folder, source }) if mode == Mode::Compat => {
-            let folder = folder.display();
-            let what = go_error(&source);
-            let what =
-                format!("Error: Failed to read directory '{folder}' error:open {folder}: {what}");
-            errors.write_all(fatal(&what).as_bytes())?;
+            errors.write_all(unreadable_folder(&folder, &source).as_bytes())?;
             return Ok(Exit::Error);
         }
         Err(error) => return Err(error.into()),
     };
     let log = Arc::new(log);
-    // The check is a second pass, so it runs beside the listing. The thread is not scoped, because
-    // a closed pipe must end the program at once.
-    let check = match mode {
-        Mode::Native => {
-            let log = Arc::clone(&log);
-            Some(thread::spawn(move || log.verdict()))
-        }
-        Mode::Compat => None,
-    };
+    let check = if mode == Mode::Native { Some(start_check(Arc::clone(&log))) } else { None };
     let mut warn = |what: String| -> Result<(), DumpError> {
         let line = match mode {
             Mode::Compat => fatal(&what),
@@ -127,6 +116,19 @@ pub(super) fn dump(
     out.flush()?;
     let verdict = check.join().unwrap_or_else(|payload| panic::resume_unwind(payload));
     damage::conclude(&verdict, None, paths, errors)
+}
+
+/// The check is a second pass, so it runs beside the listing. The thread is not scoped, because
+/// a closed pipe must end the program at once.
+fn start_check(log: Arc<Log>) -> thread::JoinHandle<Verdict> {
+    thread::spawn(move || log.verdict())
+}
+
+/// Returns etcd-dump-logs's message for a directory that it cannot read.
+fn unreadable_folder(folder: &Path, error: &io::Error) -> String {
+    let folder = folder.display();
+    let what = go_error(error);
+    fatal(&format!("Error: Failed to read directory '{folder}' error:open {folder}: {what}"))
 }
 
 struct Raw<'a> {

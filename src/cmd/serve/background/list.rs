@@ -60,7 +60,8 @@ impl Row {
             }
             Ok((None, Some(cluster))) => {
                 row.state = if row.endpoint.is_some() { "running" } else { "starting" };
-                (row.kind, row.pid) = ("cluster", Some(cluster.pid.as_raw()));
+                row.kind = "cluster";
+                row.pid = Some(cluster.pid.as_raw());
             }
             Ok((None, None)) => {
                 [INSTANCE_FILE, LOG_FILE].iter().find(|name| directory.join(name).exists())?;

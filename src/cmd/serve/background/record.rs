@@ -80,7 +80,8 @@ impl Record {
             return;
         };
         let moved = |text: &str| relocation.apply(text);
-        (self.endpoint, self.log) = (moved(&self.endpoint), moved(&self.log));
+        self.endpoint = moved(&self.endpoint);
+        self.log = moved(&self.log);
         self.variables.map_paths(moved);
         self.spec.relocate(&relocation);
         self.flags.map_paths(moved);

@@ -126,7 +126,9 @@ impl Settings {
     /// Keeps the addresses and the credentials of the server that this one replaces.
     pub(in crate::cmd::serve) fn take_over(&mut self, handover: Handover) {
         self.keep_ports(&handover.ports);
-        (self.is_restart, self.is_auto_auth_repeated, self.may_change_ports) = (true, true, false);
+        self.is_restart = true;
+        self.is_auto_auth_repeated = true;
+        self.may_change_ports = false;
         self.inherited_dir = handover.temporary_dir.map(PathBuf::from);
         self.inherited_password = handover.root_password.map(Secret);
         if let Some(store) = &handover.staged_store {
