@@ -79,7 +79,7 @@ fn ignored_password(settings: &Settings, applied: Option<&str>) -> Option<String
         }
         return Some(format!(
             "{name} is ignored, so the new store would need no login; use the drop-in image, \
-                 or replace the variable with --auto-auth or with a --seed that defines root"
+             or replace the variable with --auto-auth or with a --seed that defines root"
         ));
     };
     let variable = config::variable(ROOT_PASSWORD);
