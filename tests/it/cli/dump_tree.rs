@@ -83,7 +83,6 @@ fn locate_lists_generations_and_notices_a_compaction() {
     let text = dump(dir, "locate a.db k").ok();
     assert!(text.contains("tombstone") && !text.contains("hidden") && !text.contains("Compaction"));
     assert!(dump(dir, "locate b.db k").ok().ends_with("revision 3 has removed earlier rows.\n"));
-    dump(dir, "locate b.db other").exits(1).warns(r#"no row has the key "other""#);
 }
 
 #[test]

@@ -72,13 +72,29 @@ impl Example {
 
     /// Compares the output with the snapshot. Each format gets a new scene.
     pub(super) fn check(self) {
-        self.compare(|run| {
-            let mut scene = Scene::new();
-            if let Some(snapshot) = &self.served {
-                scene.serve(snapshot);
-            }
-            run(&scene)
-        });
+        self.compare(|run| run(&self.new_scene()));
+    }
+
+    /// Like [`Example::check`], without the JSON.
+    pub(super) fn check_text(self) {
+        let text = self.terminal_transcript(&self.new_scene());
+        assert_matches_snapshot(Command::in_line(self.line).snapshot_name(), &text);
+    }
+
+    /// Compares the output of a line that fails with the snapshot of its command's error.
+    pub(super) fn check_error(self) {
+        let text = self.terminal_transcript(&self.new_scene());
+        assert!(text.contains("\n[exit code "), "the command has succeeded:\n{text}");
+        let name = Command::in_line(self.line).snapshot_name();
+        assert_matches_snapshot(format!("{name}-error"), &text);
+    }
+
+    fn new_scene(&self) -> Scene {
+        let mut scene = Scene::new();
+        if let Some(snapshot) = &self.served {
+            scene.serve(snapshot);
+        }
+        scene
     }
 
     /// Like [`Example::check`], for a scene that is slow to start. The setup runs for each format.
@@ -93,9 +109,7 @@ impl Example {
             text += "\n";
             text += &in_scene(&|scene| self.json_transcript(scene));
         }
-        insta::with_settings!({ prepend_module_to_snapshot => false, omit_expression => true }, {
-            insta::assert_snapshot!(command.snapshot_name(), text);
-        });
+        assert_matches_snapshot(command.snapshot_name(), &text);
     }
 
     fn terminal_transcript(&self, scene: &Scene) -> String {
@@ -129,6 +143,12 @@ impl Example {
         }
         text
     }
+}
+
+fn assert_matches_snapshot(name: String, text: &str) {
+    insta::with_settings!({ prepend_module_to_snapshot => false, omit_expression => true }, {
+        insta::assert_snapshot!(name, text);
+    });
 }
 
 fn exit_line(code: i32) -> String {

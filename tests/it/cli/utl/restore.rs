@@ -125,7 +125,6 @@ fn corrupt_wal_is_not_mistaken_for_a_torn_one() {
 fn common_mistakes_get_a_hint() {
     let sandbox = OfflineSandbox::with_input(SNAPSHOT);
     sandbox.fails(&format!("{RESTORE} --name m1"), 1, "--initial-cluster m1=PEER_URL");
-    sandbox.fails("ekutl get input some-key", 1, "the file is the last argument");
     sandbox.edit("input", |bytes| *bytes = zstd::encode_all(&bytes[..], 1).unwrap()[..1000].into());
     sandbox.fails(RESTORE, 1, "ekutl salvage part.db");
 }
