@@ -50,10 +50,7 @@ impl Printer<'_> {
             self.line("  ", &format!("{}{error}", warning.message))?;
             let span = &warning.span;
             let members = &warning.members;
-            let only = match &members[..] {
-                [member] => Some(member.as_str()),
-                _ => None,
-            };
+            let only = if members.len() == 1 { members.first().map(String::as_str) } else { None };
             let members = Vec::from_iter(members.iter().map(|it| self.name(it))).join(", ");
             self.cells(
                 "    ",
