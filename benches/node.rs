@@ -22,7 +22,7 @@ use std::time::{Duration, Instant};
 
 use etcdkit::disk::{OnDisk, Storage};
 use etcdkit::pb::etcdserverpb::PutRequest;
-use etcdkit::testing::server::{Node, Options, WriteRequest, start};
+use etcdkit::testing::server::{ServerNode, ServerOptions, WriteRequest, start};
 use tokio::task::LocalSet;
 
 #[global_allocator]
@@ -79,7 +79,7 @@ fn start_etcd(binary: &Path, dir: &Path) -> (f64, f64) {
     (took, anonymous_memory)
 }
 
-fn serve(node: &Node, left: &Arc<AtomicU64>, keys: u64) {
+fn serve(node: &ServerNode, left: &Arc<AtomicU64>, keys: u64) {
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();
     let (node, mut inbox) = node.join();
     let local = LocalSet::new();
@@ -121,7 +121,7 @@ fn main() {
     let keys: u64 = args.next().and_then(|text| text.parse().ok()).unwrap_or(100_000);
     let dir = dir.join(format!("node-bench-{}", std::process::id()));
     let storage: Arc<dyn Storage> = Arc::new(OnDisk::default());
-    let options = Options::new(&dir);
+    let options = ServerOptions::new(&dir);
     let begun = Instant::now();
     let parts = start(&storage, &options).expect("a start");
     let (node, running) = parts.run(storage).expect("threads");

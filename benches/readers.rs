@@ -12,7 +12,7 @@ use std::time::{Duration, Instant};
 
 use etcdkit::inspect::{self, Opening, StatusError, with_steady_database};
 use etcdkit::mvcc::{KeyValue, Revision};
-use etcdkit::testing::bolt::{Bulk, check};
+use etcdkit::testing::bolt::{BulkBuilder, check};
 use etcdkit::testing::disk::{Mapped, OnDisk, Open, Storage, open_read_only};
 
 const ROWS: i64 = 400_000;
@@ -21,7 +21,7 @@ const ROUNDS: usize = 5;
 fn make(path: &Path) {
     let handle =
         OnDisk::default().open(path, Open::New(0o600)).expect("a file in a folder of ours");
-    let mut bulk = Bulk::new(handle, 4096);
+    let mut bulk = BulkBuilder::new(handle, 4096);
     let mut row = Vec::new();
     bulk.bucket(b"key", 0).expect("the first bucket");
     for main in 2..ROWS + 2 {

@@ -23,7 +23,7 @@ use std::time::Instant;
 use etcdkit::disk::{OnDisk, Storage};
 use etcdkit::testing::bolt::{Db, Options};
 use etcdkit::testing::disk::simulator::Random;
-use etcdkit::testing::store::{Background, KeyRange, Loaded, Writer, load};
+use etcdkit::testing::store::{Background, KeyRange, LoadedStore, StoreWriter, load};
 
 /// Returns the CPU seconds of this process.
 fn cpu() -> f64 {
@@ -71,14 +71,20 @@ fn key(number: u64) -> [u8; 20] {
     key
 }
 
-fn open(path: &Path) -> Loaded {
+fn open(path: &Path) -> LoadedStore {
     let options = Options { create: Some(0o600), ..Options::default() };
     let db = Db::open(&OnDisk::default(), path, &options).expect("the folder can be written");
     load(db, options).expect("it is our own")
 }
 
 /// Writes keys in batches, as a server applies a group of synced entries.
-fn puts(writer: &mut Writer, background: &Background, keys: &[u64], batch: usize, value: &[u8]) {
+fn puts(
+    writer: &mut StoreWriter,
+    background: &Background,
+    keys: &[u64],
+    batch: usize,
+    value: &[u8],
+) {
     for batch in keys.chunks(batch) {
         for number in batch {
             let mut txn = writer.txn();
@@ -133,7 +139,7 @@ fn run(count: u64, path: &Path, last: &dyn Fn(&str) -> bool) {
         numbers.swap(at, random.below(at as u64 + 1) as usize);
     }
     let value = [b'v'; 256];
-    let Loaded { mut writer, committer, .. } = open(path);
+    let LoadedStore { mut writer, committer, .. } = open(path);
     let background = Background::start(committer, |_| {}).expect("a thread");
     println!("{:<34} {:>10}    {:>8} {:>16}", "", "wall", "CPU", "anonymous");
     timed("put: new, any order, 100 a batch", count, last("put"), || {

@@ -17,14 +17,14 @@ use std::sync::Arc;
 use super::chain::{Chain, misplaced, missing};
 use super::error::finding;
 use super::format::{self, Header, LATEST, PRUNED_BEFORE, chain_number, kind};
-use super::storage::{self, Environment, Store};
-use super::{Error, Keyring};
+use super::storage::{self, BackupStore, StorageEnvironment};
+use super::{BackupKeyring, Error};
 use crate::base::diagnostic::Diagnostic;
 use crate::base::disk::parent_of;
 
 /// The chains at one location.
 #[derive(Default)]
-pub(crate) struct Backup {
+pub(crate) struct BackupCatalog {
     /// Oldest first. A chain that is known to be missing has an entry without a head.
     pub(super) chains: Vec<Chain>,
     /// The chains that are unfinished or partly pruned.
@@ -36,7 +36,7 @@ pub(crate) struct Backup {
 }
 
 /// Returns the name of the chain that was last recorded as the newest, and whether it is encrypted.
-pub(super) fn read_latest(store: &dyn Store) -> Result<(String, bool), Error> {
+pub(super) fn read_latest(store: &dyn BackupStore) -> Result<(String, bool), Error> {
     let (header, _) = format::decode(LATEST, &store.read(LATEST)?.ok_or_else(|| missing(LATEST))?)?;
     if header.kind != kind::LATEST {
         return Err(misplaced(LATEST));
@@ -47,7 +47,7 @@ pub(super) fn read_latest(store: &dyn Store) -> Result<(String, bool), Error> {
 /// Returns the number below which an absent chain was pruned, and is not missing.
 ///
 /// `newest` is the highest chain number. A file with a higher number is left from an earlier backup.
-pub(super) fn read_pruned_before(store: &dyn Store, newest: u64) -> Result<u64, Error> {
+pub(super) fn read_pruned_before(store: &dyn BackupStore, newest: u64) -> Result<u64, Error> {
     let content = match store.read(PRUNED_BEFORE) {
         // The file can be as old as a chain, so its KMS key can be disabled too.
         Err(error) if error.is_permanent() => {
@@ -69,12 +69,12 @@ pub(super) fn chain_in(location: &Path) -> Option<&str> {
     location.file_name()?.to_str().filter(|name| chain_number(name).is_some())
 }
 
-impl Backup {
+impl BackupCatalog {
     /// Opens a backup with at least one chain. `chain` or the location itself may select just one.
     pub(crate) fn open(
         location: &Path,
         chain: Option<&str>,
-        environment: &Environment,
+        environment: &StorageEnvironment,
     ) -> Result<Self, Error> {
         let root = if chain_in(location).is_some() { parent_of(location) } else { location };
         let store = storage::open(root, environment)?;
@@ -86,8 +86,12 @@ impl Backup {
         }
     }
 
-    /// Like [`Backup::open`], but with only the chain that has the latest data and any newer one.
-    pub(crate) fn open_newest(location: &Path, environment: &Environment) -> Result<Self, Error> {
+    /// Like [`BackupCatalog::open`], but with only the chain that has the latest data and any newer
+    /// one.
+    pub(crate) fn open_newest(
+        location: &Path,
+        environment: &StorageEnvironment,
+    ) -> Result<Self, Error> {
         if chain_in(location).is_some() {
             return Self::open(location, None, environment);
         }
@@ -113,18 +117,18 @@ impl Backup {
         Err(Error::invalid(format!("found no backup at {root}, only the unfinished {names}")))
     }
 
-    pub(super) fn load(store: &Arc<dyn Store>) -> Result<Self, Error> {
+    pub(super) fn load(store: &Arc<dyn BackupStore>) -> Result<Self, Error> {
         Self::load_last(store, usize::MAX)
     }
 
-    /// Like [`Backup::load`], but with only the newest two chains. It reads no older chain.
+    /// Like [`BackupCatalog::load`], but with only the newest two chains. It reads no older chain.
     ///
-    /// The result suffices for [`Backup::furthest`], but not for [`Backup::prune`].
-    pub(super) fn load_newest(store: &Arc<dyn Store>) -> Result<Self, Error> {
+    /// The result suffices for [`BackupCatalog::furthest`], but not for [`BackupCatalog::prune`].
+    pub(super) fn load_newest(store: &Arc<dyn BackupStore>) -> Result<Self, Error> {
         Self::load_last(store, 2)
     }
 
-    fn load_last(store: &Arc<dyn Store>, count: usize) -> Result<Self, Error> {
+    fn load_last(store: &Arc<dyn BackupStore>, count: usize) -> Result<Self, Error> {
         // A writer updates this file last, so reading it first cannot show a chain as missing.
         let latest = finding(read_latest(&**store))?;
         let mut backup = Self {
@@ -145,7 +149,7 @@ impl Backup {
     }
 
     /// Loads the chain that each of `wanted` names. It reads no chain with another number.
-    fn load_one(store: &Arc<dyn Store>, root: &Path, wanted: &[&str]) -> Result<Self, Error> {
+    fn load_one(store: &Arc<dyn BackupStore>, root: &Path, wanted: &[&str]) -> Result<Self, Error> {
         let latest = match read_latest(&**store) {
             Err(error @ Error::Io { .. }) if !error.is_permanent() => return Err(error),
             result => result.ok().map(|(name, _)| name),
@@ -180,7 +184,7 @@ impl Backup {
     /// Loads all chains with one number, and puts them before the others.
     fn prepend(
         &mut self,
-        store: &Arc<dyn Store>,
+        store: &Arc<dyn BackupStore>,
         number: u64,
         names: BTreeSet<String>,
         latest: Option<&str>,
@@ -197,7 +201,7 @@ impl Backup {
     }
 
     /// Adds an entry for each hole in the chain numbers, unless `prune` made the hole.
-    fn mark_holes(&mut self, store: &Arc<dyn Store>) -> Result<(), Error> {
+    fn mark_holes(&mut self, store: &Arc<dyn BackupStore>) -> Result<(), Error> {
         let is_hole = |chains: &[Chain], at: usize| chains[at - 1].number + 1 < chains[at].number;
         let holes = Vec::from_iter((1..self.chains.len()).filter(|at| is_hole(&self.chains, *at)));
         if holes.is_empty() {
@@ -263,11 +267,17 @@ impl Backup {
 
     /// Adds the last restorable revision to an error about damage in the chain at `index`.
     pub(super) fn explain(&self, error: Error, index: usize) -> Error {
-        self.explain_with(error, index, &Keyring::default())
+        self.explain_with(error, index, &BackupKeyring::default())
     }
 
-    /// Like [`Backup::explain`], but decrypts the chains for which `keyring` has an identity.
-    pub(super) fn explain_with(&self, error: Error, index: usize, keyring: &Keyring) -> Error {
+    /// Like [`BackupCatalog::explain`], but decrypts the chains for which `keyring` has an
+    /// identity.
+    pub(super) fn explain_with(
+        &self,
+        error: Error,
+        index: usize,
+        keyring: &BackupKeyring,
+    ) -> Error {
         let Error::Damaged(problem) = error else { return error };
         let problem = problem.to_string();
         let mut best: Option<(&Chain, Header)> = None;
@@ -308,7 +318,7 @@ impl Backup {
 
 /// Returns the names of the chain directories, and `latest`, by chain number.
 fn chain_names(
-    store: &dyn Store,
+    store: &dyn BackupStore,
     latest: Option<&str>,
 ) -> Result<BTreeMap<u64, BTreeSet<String>>, Error> {
     let mut names = BTreeMap::<_, BTreeSet<_>>::new();

@@ -8,9 +8,9 @@ use std::sync::mpsc::sync_channel;
 
 use super::error::finding;
 use super::format::{self, HEAD, Header, changes_name, changes_number, corrupt, is_snapshot, kind};
-use super::keyring::{ChainKey, Keyring};
+use super::keyring::{BackupKeyring, ChainKey};
 use super::rows::Rows;
-use super::storage::Store;
+use super::storage::BackupStore;
 use super::{Error, OnProgress};
 use crate::base::sha256::Sha256;
 use crate::client::snapshot::Verifier;
@@ -20,7 +20,7 @@ const READ_AHEAD: u64 = 16;
 
 #[derive(Clone)]
 pub(super) struct Chain {
-    pub(super) store: Arc<dyn Store>,
+    pub(super) store: Arc<dyn BackupStore>,
     pub(super) name: String,
     pub(super) number: u64,
     /// Describes the last known file. `None` if no file is readable.
@@ -84,7 +84,7 @@ pub(super) fn misplaced(name: &str) -> Error {
 
 impl Chain {
     /// Returns a chain of which nothing is known yet.
-    pub(super) fn new(store: Arc<dyn Store>, name: String, number: u64) -> Self {
+    pub(super) fn new(store: Arc<dyn BackupStore>, name: String, number: u64) -> Self {
         Self {
             store,
             name,
@@ -101,9 +101,9 @@ impl Chain {
 
     /// Returns the chain that ends with `head`, which this process has written or decrypted.
     pub(super) fn ending_with(
-        store: Arc<dyn Store>,
+        store: Arc<dyn BackupStore>,
         head: &Header,
-        keyring: &Keyring,
+        keyring: &BackupKeyring,
     ) -> Result<Self, Error> {
         let name = head.origin.name.clone();
         let number = format::chain_number(&name).expect("the catalog checked the name");
@@ -112,7 +112,11 @@ impl Chain {
     }
 
     /// Finds the end of a chain. An intact chain takes two requests, whatever its length.
-    pub(super) fn load(store: Arc<dyn Store>, name: String, number: u64) -> Result<Self, Error> {
+    pub(super) fn load(
+        store: Arc<dyn BackupStore>,
+        name: String,
+        number: u64,
+    ) -> Result<Self, Error> {
         let mut chain = Self::new(store, name, number);
         if let Err(error) = chain.find_end() {
             chain.end_problem = finding::<()>(Err(chain.confine(error)))?.err();
@@ -197,7 +201,7 @@ impl Chain {
     }
 
     /// Returns this chain with readable rows, a readable snapshot and a complete head.
-    pub(super) fn unlock(&self, keyring: &Keyring) -> Result<Self, Error> {
+    pub(super) fn unlock(&self, keyring: &BackupKeyring) -> Result<Self, Error> {
         let mut chain = self.clone();
         let Some((name, content)) = self.head_file.as_deref() else { return Ok(chain) };
         chain.key = keyring.key(&self.head()?.origin)?;

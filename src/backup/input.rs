@@ -12,41 +12,43 @@ use super::catalog::chain_in;
 use super::chain::Chain;
 use super::format::{LATEST, chain_number};
 use super::{
-    Backup, BackupTime, Environment, Error, Keyring, OnProgress, RemoteFile, RestoreOptions,
-    Target, WriteTimes, is_url,
+    BackupCatalog, BackupKeyring, BackupTime, Error, OnProgress, RemoteFile, RestoreOptions,
+    RestorePoint, StorageEnvironment, WriteTimes, is_url,
 };
 use crate::base::diagnostic::Diagnostic;
 use crate::base::disk::AtomicFile;
 use crate::format::data_dir::layout;
-use crate::format::input::{self, Input, Options};
+use crate::format::input::{self, InputOptions, UnpackedInput};
 
 /// The part of a continuous backup that an input holds.
 #[derive(Debug)]
-pub(crate) struct Choice {
+pub(crate) struct ChosenChain {
     location: PathBuf,
     chain: String,
     revision: i64,
 }
 
-impl Choice {
+impl ChosenChain {
     /// Reads when the revisions of this history were written.
     pub(crate) fn write_times(
         &self,
-        options: &Options,
-        environment: &Environment,
+        options: &InputOptions,
+        environment: &StorageEnvironment,
     ) -> Result<WriteTimes, Error> {
-        let keyring = Keyring::for_reading(options.identities.clone());
-        Ok(Backup::open(&self.location, None, environment)?.write_times(&self.chain, &keyring))
+        let keyring = BackupKeyring::for_reading(options.identities.clone());
+        Ok(BackupCatalog::open(&self.location, None, environment)?
+            .write_times(&self.chain, &keyring))
     }
 
     /// Unpacks the snapshot that began the chain, unless it is newer than the chosen revision.
     pub(crate) fn open_snapshot(
         &self,
-        options: &Options,
-        environment: &Environment,
-    ) -> Result<Option<Input>, Error> {
-        let backup = Backup::open(&self.location, Some(&self.chain), environment)?;
-        let chain = backup.chains[0].unlock(&Keyring::for_reading(options.identities.clone()))?;
+        options: &InputOptions,
+        environment: &StorageEnvironment,
+    ) -> Result<Option<UnpackedInput>, Error> {
+        let backup = BackupCatalog::open(&self.location, Some(&self.chain), environment)?;
+        let chain =
+            backup.chains[0].unlock(&BackupKeyring::for_reading(options.identities.clone()))?;
         if chain.head()?.origin.revision > self.revision {
             return Ok(None);
         }
@@ -60,7 +62,7 @@ impl Choice {
     }
 }
 
-impl fmt::Display for Choice {
+impl fmt::Display for ChosenChain {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "reading revision {} of {}", self.revision, self.chain)
     }
@@ -69,10 +71,10 @@ impl fmt::Display for Choice {
 /// Like [`input::open`]. For a continuous backup, it also describes the revision that it chose.
 pub(crate) fn open_input(
     path: &Path,
-    options: &Options,
-    environment: &Environment,
+    options: &InputOptions,
+    environment: &StorageEnvironment,
     progress: &dyn Fn(u64, Option<u64>),
-) -> Result<(Input, Option<Choice>), input::Error> {
+) -> Result<(UnpackedInput, Option<ChosenChain>), input::Error> {
     let unpacking = |done, total| {
         progress(done, total);
         ControlFlow::Continue(())
@@ -89,13 +91,13 @@ pub(crate) fn open_input(
                 FileOrBackup::File(file) => return Ok((file, Vec::new())),
                 FileOrBackup::Backup(backup) => backup,
             };
-        let target = suffix.map_or(Ok(Target::Latest), parse_target)?;
+        let target = suffix.map_or(Ok(RestorePoint::Latest), parse_target)?;
         let file = directory.join("snapshot.db");
-        let keyring = Keyring::for_reading(options.identities.clone());
+        let keyring = BackupKeyring::for_reading(options.identities.clone());
         let restore =
             RestoreOptions { keyring, min_lease_ttl: Duration::ZERO, history: options.history };
         let restored = backup.restore(target, &file, &restore, &progress)?;
-        choice = Some(Choice {
+        choice = Some(ChosenChain {
             location: location.to_owned(),
             chain: restored.chain,
             revision: restored.revision,
@@ -110,7 +112,7 @@ pub(crate) fn open_input(
 
 enum FileOrBackup {
     File(PathBuf),
-    Backup(Box<Backup>),
+    Backup(Box<BackupCatalog>),
 }
 
 /// Downloads the object at `path` into `directory`, or else opens the backup at `location`.
@@ -118,11 +120,11 @@ fn download_or_open(
     path: &Path,
     location: &Path,
     directory: &Path,
-    options: &Options,
-    environment: &Environment,
+    options: &InputOptions,
+    environment: &StorageEnvironment,
     progress: OnProgress<'_>,
 ) -> Result<FileOrBackup, Error> {
-    let open = || Backup::open(location, None, environment);
+    let open = || BackupCatalog::open(location, None, environment);
     let backup = match download(path, directory, options, environment, progress) {
         // Some services answer for a folder as if it were an empty object.
         Ok(Some(file)) if file.metadata().is_ok_and(|it| it.len() == 0) => match open() {
@@ -166,13 +168,13 @@ pub(crate) fn split_location(path: &Path) -> (&Path, Option<&str>) {
     (path, None)
 }
 
-fn parse_target(text: &str) -> Result<Target, Error> {
+fn parse_target(text: &str) -> Result<RestorePoint, Error> {
     match text.parse() {
-        Ok(revision) => Ok(Target::Revision(revision)),
-        Err(_) if text == "latest" => Ok(Target::Latest),
-        Err(_) => {
-            BackupTime::parse(text, BackupTime::now()).map(Target::Time).map_err(Error::invalid)
-        }
+        Ok(revision) => Ok(RestorePoint::Revision(revision)),
+        Err(_) if text == "latest" => Ok(RestorePoint::Latest),
+        Err(_) => BackupTime::parse(text, BackupTime::now())
+            .map(RestorePoint::Time)
+            .map_err(Error::invalid),
     }
 }
 
@@ -191,8 +193,8 @@ pub(crate) fn is_backup(path: &Path) -> bool {
 fn download(
     url: &Path,
     directory: &Path,
-    options: &Options,
-    environment: &Environment,
+    options: &InputOptions,
+    environment: &StorageEnvironment,
     progress: OnProgress<'_>,
 ) -> Result<Option<PathBuf>, Error> {
     let Some(remote) = RemoteFile::new(url, environment)? else { return Ok(None) };

@@ -17,7 +17,7 @@ use prost::Message;
 use super::Error;
 use super::format::{self, Encryption, Frame, Hash, Header, Origin, corrupt, snapshot_name};
 use super::rows::Rows;
-use super::storage::Store;
+use super::storage::BackupStore;
 use crate::base::diagnostic::Diagnostic;
 use crate::base::sha256::Sha256;
 use crate::format::input::encryption::{
@@ -47,7 +47,7 @@ struct Body {
 
 /// The keys of one process.
 #[derive(Default)]
-pub(crate) struct Keyring {
+pub(crate) struct BackupKeyring {
     identities: Identities,
     recipients: Recipients,
     /// The encrypted passphrase of the chains that this process begins.
@@ -62,7 +62,7 @@ pub(super) struct ChainKey {
     passphrase: Passphrase,
 }
 
-impl Keyring {
+impl BackupKeyring {
     pub(crate) fn for_reading(identities: Identities) -> Self {
         Self { identities, ..Self::default() }
     }
@@ -158,7 +158,7 @@ impl Keyring {
     /// Compresses and stores a snapshot. Returns its stored size, and how `chain` is encrypted.
     pub(super) fn write_snapshot(
         &self,
-        store: &dyn Store,
+        store: &dyn BackupStore,
         chain: &str,
         snapshot: impl Read,
     ) -> Result<(u64, Option<Encryption>), Error> {

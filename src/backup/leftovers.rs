@@ -6,7 +6,7 @@ use super::chain::Chain;
 use super::error::finding;
 use super::format::{ENCRYPTED_SNAPSHOT, changes_number, is_snapshot};
 use super::prune::own_files;
-use super::{Backup, Error};
+use super::{BackupCatalog, Error};
 
 #[derive(Debug, Serialize)]
 pub(crate) struct Unfinished {
@@ -18,7 +18,7 @@ pub(crate) struct Unfinished {
     pub(crate) abandoned: bool,
 }
 
-impl Backup {
+impl BackupCatalog {
     /// Returns whether the stored files prove that no recorder can finish `leftover`.
     ///
     /// Its age proves nothing, because a recorder can wait out an outage of any length.

@@ -6,10 +6,10 @@ use super::chain::{Chain, Extent};
 use super::format::{Header, Incident, Period, State, reason};
 use super::leftovers::Unfinished;
 use super::monitor::displacement;
-use super::{Backup, BackupTime, Error, IncidentSummary};
+use super::{BackupCatalog, BackupTime, Error, IncidentSummary};
 
 #[derive(Debug, Serialize)]
-pub(crate) struct Listing {
+pub(crate) struct BackupListing {
     pub(crate) chains: Vec<ChainSummary>,
     pub(crate) unfinished: Vec<Unfinished>,
     /// When the newest chain was last known to have every revision.
@@ -66,17 +66,17 @@ pub(crate) struct Hashes {
     pub(crate) last_revision: Option<i64>,
 }
 
-impl Backup {
+impl BackupCatalog {
     /// Checks that all files are present, without reading them.
-    pub(crate) fn list(&self) -> Result<Listing, Error> {
+    pub(crate) fn list(&self) -> Result<BackupListing, Error> {
         self.list_with(Chain::survey)
     }
 
     pub(super) fn list_with(
         &self,
         survey: fn(&Chain) -> Result<Extent, Error>,
-    ) -> Result<Listing, Error> {
-        let mut listing = Listing::new(self)?;
+    ) -> Result<BackupListing, Error> {
+        let mut listing = BackupListing::new(self)?;
         for (index, chain) in self.chains.iter().enumerate() {
             let extent = survey(chain)?;
             if extent.problem.is_none() || !self.is_pruned_since(index)? {
@@ -88,8 +88,8 @@ impl Backup {
     }
 }
 
-impl Listing {
-    pub(super) fn new(backup: &Backup) -> Result<Self, Error> {
+impl BackupListing {
+    pub(super) fn new(backup: &BackupCatalog) -> Result<Self, Error> {
         let problems = Vec::from_iter(backup.end_problem.clone());
         Ok(Self {
             chains: Vec::new(),

@@ -39,16 +39,16 @@ mod time;
 mod verify;
 mod write_times;
 
-pub(crate) use catalog::Backup;
+pub(crate) use catalog::BackupCatalog;
 pub(crate) use error::Error;
 pub(crate) use incident::IncidentSummary;
-pub(crate) use input::{Choice, is_backup, open_input, split_location};
-pub(crate) use keyring::Keyring;
-pub(crate) use list::Listing;
+pub(crate) use input::{ChosenChain, is_backup, open_input, split_location};
+pub(crate) use keyring::BackupKeyring;
+pub(crate) use list::BackupListing;
 pub(crate) use restore::RestoreOptions;
-pub(crate) use retention::Retention;
-pub(crate) use select::Target;
-pub(crate) use storage::{Environment, RemoteFile, is_url};
+pub(crate) use retention::BackupRetention;
+pub(crate) use select::RestorePoint;
+pub(crate) use storage::{RemoteFile, StorageEnvironment, is_url};
 pub(crate) use time::BackupTime;
 pub(crate) use write_times::{WritePeriod, WriteTimes};
 

@@ -9,17 +9,18 @@ use super::chain::{Chain, Extent};
 use super::error::finding;
 use super::format::{self, DISPLACED, changes_name};
 use super::incident::{IncidentSummary, kind};
-use super::storage::Store;
-use super::{Backup, BackupTime, Error, Listing};
+use super::storage::BackupStore;
+use super::{BackupCatalog, BackupListing, BackupTime, Error};
 
 /// How far a reader's clock may differ from the writer's before the reader reports a problem.
 pub(super) const MAX_READER_SKEW: Duration = Duration::from_secs(60);
 /// S3 lists up to 1,000 names in one request. A chain has three files besides its numbered ones.
 const MAX_LISTED_FILES: u64 = 990;
 
-impl Backup {
-    /// Like [`Backup::list`], but the number of requests does not depend on a chain's length.
-    pub(crate) fn list_briefly(&self) -> Result<Listing, Error> {
+impl BackupCatalog {
+    /// Like [`BackupCatalog::list`], but the number of requests does not depend on a chain's
+    /// length.
+    pub(crate) fn list_briefly(&self) -> Result<BackupListing, Error> {
         self.list_with(|chain| match &chain.head {
             Some(head) if head.sequence > MAX_LISTED_FILES => survey_ends(chain),
             _ => chain.survey(),
@@ -29,7 +30,7 @@ impl Backup {
 
 /// Describes the cluster that lost this location to another one, if a recorder reported that.
 pub(super) fn displacement(
-    store: &dyn Store,
+    store: &dyn BackupStore,
     incidents: &[IncidentSummary],
 ) -> Result<Option<String>, Error> {
     let Some(content) = store.read(DISPLACED)? else { return Ok(None) };
@@ -61,7 +62,7 @@ fn survey_ends(chain: &Chain) -> Result<Extent, Error> {
     if is_whole { Ok(chain.whole()) } else { chain.survey() }
 }
 
-impl Listing {
+impl BackupListing {
     /// Adds a problem unless the location's own cluster was fully recorded within `max_age`.
     pub(crate) fn check_age(&mut self, max_age: Duration, now: BackupTime) {
         self.check_present();

@@ -11,8 +11,8 @@ use super::catalog::read_pruned_before;
 use super::chain::Chain;
 use super::error::finding;
 use super::format::{HEAD, Header, PRUNED_BEFORE, chain_number, changes_number, is_snapshot, kind};
-use super::storage::Store;
-use super::{Backup, Error, OnProgress, Retention};
+use super::storage::BackupStore;
+use super::{BackupCatalog, BackupRetention, Error, OnProgress};
 
 /// A name that no chain has. Removing it shows whether the storage allows removals.
 const PROBE: &str = "etcdkit-probe";
@@ -32,13 +32,13 @@ pub(crate) struct Pruned {
     pub(crate) protections: Vec<String>,
 }
 
-impl Backup {
+impl BackupCatalog {
     /// Removes the chains that `retention` does not keep.
     ///
     /// If the storage refuses to remove one chain, this removes the others and then fails.
     pub(crate) fn prune(
         &self,
-        retention: Retention,
+        retention: BackupRetention,
         dry_run: bool,
         progress: OnProgress<'_>,
     ) -> Result<Pruned, Error> {
@@ -103,7 +103,7 @@ impl Pruned {
 }
 
 /// Removes a chain that this process has begun and will not finish.
-pub(super) fn remove_unfinished(store: &Arc<dyn Store>, name: String) -> Result<(), Error> {
+pub(super) fn remove_unfinished(store: &Arc<dyn BackupStore>, name: String) -> Result<(), Error> {
     let number = chain_number(&name).expect("this process chose the name");
     let chain = Chain::load(store.clone(), name, number)?;
     remove(&chain, own_files(&chain)?)
@@ -194,11 +194,11 @@ mod tests {
 
     use super::*;
     use crate::backup::storage::Download;
-    use crate::backup::{Environment, Keyring};
+    use crate::backup::{BackupKeyring, StorageEnvironment};
 
-    struct FullDisk(Arc<dyn Store>);
+    struct FullDisk(Arc<dyn BackupStore>);
 
-    impl Store for FullDisk {
+    impl BackupStore for FullDisk {
         fn list(&self, directory: &str) -> Result<BTreeMap<String, u64>, Error> {
             self.0.list(directory)
         }
@@ -221,8 +221,9 @@ mod tests {
     }
 
     /// Returns a backup of two equal chains. The first is a copy in `directory`.
-    fn two_chains(directory: &Path) -> Backup {
-        let open = |path: &Path| Backup::open(path, None, &Environment::new()).unwrap();
+    fn two_chains(directory: &Path) -> BackupCatalog {
+        let open =
+            |path: &Path| BackupCatalog::open(path, None, &StorageEnvironment::new()).unwrap();
         let fixture = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/fixtures/backup-v1");
         let newest = open(&fixture).chains.remove(0);
         let (from, to) = (fixture.join(&newest.name), directory.join(&newest.name));
@@ -236,7 +237,7 @@ mod tests {
         backup
     }
 
-    fn remove_first(backup: &Backup) {
+    fn remove_first(backup: &BackupCatalog) {
         remove(&backup.chains[0], own_files(&backup.chains[0]).unwrap()).unwrap();
     }
 
@@ -255,7 +256,7 @@ mod tests {
         let backup = two_chains(directory.path());
         remove_first(&backup);
         for listing in
-            [backup.list(), backup.verify(&Keyring::default(), directory.path(), &|_, _| {})]
+            [backup.list(), backup.verify(&BackupKeyring::default(), directory.path(), &|_, _| {})]
         {
             let listing = listing.unwrap();
             assert_eq!((listing.chains.len(), listing.problems), (1, Vec::new()));

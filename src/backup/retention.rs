@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use super::chain::Chain;
 use super::format::{Header, is_snapshot, reason};
-use super::{Backup, BackupTime, Error, OnProgress};
+use super::{BackupCatalog, BackupTime, Error, OnProgress};
 use crate::base::diagnostic::Diagnostic;
 
 /// A recorded time that is further ahead of the current time came from a wrong clock.
@@ -16,7 +16,7 @@ const REPLACED_CLUSTER_AGE: Duration = Duration::from_secs(30 * 24 * 3600);
 
 /// A chain stays if any rule keeps it.
 #[derive(Debug, Clone, Copy)]
-pub(crate) struct Retention {
+pub(crate) struct BackupRetention {
     /// The number of newest intact chains to keep. One is always kept.
     pub(crate) chains: usize,
     /// Keep what a restore to this time or a later one needs.
@@ -28,13 +28,13 @@ pub(crate) struct Retention {
     pub(crate) earlier_histories: bool,
 }
 
-impl Retention {
+impl BackupRetention {
     fn is_future(&self, time: i64) -> bool {
         BackupTime(time).since(self.now) > MAX_CLOCK_LEAD
     }
 }
 
-/// The result of applying a [`Retention`].
+/// The result of applying a [`BackupRetention`].
 pub(super) struct Plan<'a> {
     /// The chains before `kept`, oldest first, each with whether it stays nevertheless.
     pub(super) expired: Vec<(&'a Chain, bool)>,
@@ -49,11 +49,11 @@ pub(super) struct Plan<'a> {
     pub(super) protections: Vec<String>,
 }
 
-impl Backup {
+impl BackupCatalog {
     /// Applies `retention`. The backup must have a chain.
     pub(super) fn plan(
         &self,
-        retention: Retention,
+        retention: BackupRetention,
         progress: OnProgress<'_>,
     ) -> Result<Plan<'_>, Error> {
         let mut plan = Plan {
@@ -185,7 +185,7 @@ fn has_snapshot(chain: &Chain) -> Result<bool, Error> {
 /// Returns the index of the first chain that a restore to `since` or a later time needs.
 ///
 /// A time in the future is ignored. Such a chain expires by the start of a later one.
-fn first_needed(chains: &[&Chain], since: BackupTime, retention: Retention) -> usize {
+fn first_needed(chains: &[&Chain], since: BackupTime, retention: BackupRetention) -> usize {
     let is_needed = |index: &usize| {
         let end = chains[*index].head.as_ref().map(|head| head.state.time);
         let later = chains[index + 1..].iter().flat_map(|chain| &chain.head);
@@ -200,7 +200,7 @@ fn first_needed(chains: &[&Chain], since: BackupTime, retention: Retention) -> u
 /// Returns whether `chain` may be the recent end of a cluster that was then restored or replaced.
 ///
 /// Another history is not enough, because a compaction between two nightly runs also starts one.
-fn was_recently_replaced(chain: &Chain, later: &[&Chain], retention: Retention) -> bool {
+fn was_recently_replaced(chain: &Chain, later: &[&Chain], retention: BackupRetention) -> bool {
     let next = later.iter().find_map(|next| Some((next.number, next.head.as_ref()?)));
     let (Some(head), Some((number, next))) = (&chain.head, next) else { return false };
     let is_replaced = if number > chain.number + 1 {
@@ -228,7 +228,7 @@ fn last_of_histories(
     chains: &[&Chain],
     first_kept: usize,
     latest: &Header,
-    retention: Retention,
+    retention: BackupRetention,
     progress: OnProgress<'_>,
 ) -> Result<Vec<usize>, Error> {
     let is_expiring = |history: &str| {

@@ -4,14 +4,14 @@ use super::catalog::with_last_restorable;
 use super::chain::Chain;
 use super::error::finding;
 use super::format::{Header, Mark, reason};
-use super::{Backup, BackupTime, Error};
+use super::{BackupCatalog, BackupTime, Error};
 use crate::base::diagnostic::Diagnostic;
 
 const LIST_HINT: &str = "`ekutl backup list` shows the restorable ranges";
 
 /// What to restore.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Target {
+pub(crate) enum RestorePoint {
     Latest,
     Revision(i64),
     Time(BackupTime),
@@ -39,18 +39,18 @@ pub(super) struct Selection {
     pub(super) imprecision: Option<String>,
 }
 
-impl Backup {
-    pub(super) fn select(&self, target: Target) -> Result<Selection, Error> {
+impl BackupCatalog {
+    pub(super) fn select(&self, target: RestorePoint) -> Result<Selection, Error> {
         match target {
-            Target::Latest => {
+            RestorePoint::Latest => {
                 self.end_of(self.chains.len() - 1)?;
                 let index = self.furthest();
                 let head = self.end_of(index)?;
                 self.expect_highest(index, head)?;
                 Ok(Selection { index, point: Point::end(head), imprecision: None })
             }
-            Target::Revision(revision) => self.select_revision(revision),
-            Target::Time(time) => self.select_time(time),
+            RestorePoint::Revision(revision) => self.select_revision(revision),
+            RestorePoint::Time(time) => self.select_time(time),
         }
     }
 

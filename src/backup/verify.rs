@@ -5,27 +5,27 @@ use std::path::Path;
 use super::chain::{Chain, Extent};
 use super::list::Hashes;
 use super::restore::with_replay;
-use super::{Backup, Error, Keyring, Listing, OnProgress};
+use super::{BackupCatalog, BackupKeyring, BackupListing, Error, OnProgress};
 use crate::inspect::hashkv_after_compaction;
 
-impl Backup {
+impl BackupCatalog {
     /// Checks only the digests of a chain that `keyring` cannot decrypt.
     ///
     /// Fails if there is an identity, but not for the newest encrypted chain. An older chain may
     /// need a retired key.
     pub(crate) fn verify(
         &self,
-        keyring: &Keyring,
+        keyring: &BackupKeyring,
         temporary: &Path,
         progress: OnProgress<'_>,
-    ) -> Result<Listing, Error> {
+    ) -> Result<BackupListing, Error> {
         if keyring.has_identity()
             && let Some(newest) = self.chains.iter().rfind(|chain| chain.is_encrypted())
             && let Err(error @ Error::Identity(_)) = newest.unlock(keyring)
         {
             return Err(error);
         }
-        let mut listing = Listing::new(self)?;
+        let mut listing = BackupListing::new(self)?;
         let mut before = 0;
         let total = self.chains.iter().map(Chain::bytes).sum();
         for (index, chain) in self.chains.iter().enumerate() {

@@ -4,7 +4,7 @@ use std::ops::ControlFlow;
 
 use super::chain::Chain;
 use super::format::Mark;
-use super::{Backup, BackupTime, Error, Keyring};
+use super::{BackupCatalog, BackupKeyring, BackupTime, Error};
 
 /// The period in which a revision was written, by the recorder's clock.
 #[derive(Debug, Clone, Copy)]
@@ -31,9 +31,9 @@ struct Marks {
     confirmed: Vec<Mark>,
 }
 
-impl Backup {
+impl BackupCatalog {
     /// Reads the times of the history that the chain with this name belongs to.
-    pub(crate) fn write_times(&self, chain: &str, keyring: &Keyring) -> WriteTimes {
+    pub(crate) fn write_times(&self, chain: &str, keyring: &BackupKeyring) -> WriteTimes {
         let history = |chain: &Chain| Some(chain.head.as_ref()?.origin.history.clone());
         let wanted = self.chains.iter().find(|other| other.name == chain).and_then(history);
         let mut times = WriteTimes { chains: Vec::new(), warnings: Vec::new() };
@@ -64,7 +64,7 @@ impl WriteTimes {
 }
 
 impl Marks {
-    fn read(&mut self, chain: &Chain, keyring: &Keyring) -> Result<(), Error> {
+    fn read(&mut self, chain: &Chain, keyring: &BackupKeyring) -> Result<(), Error> {
         let chain = chain.unlock(keyring)?;
         chain.each_file(&|_, _| {}, &mut |file| {
             file.header.marks.iter().for_each(|mark| self.add(*mark));

@@ -27,7 +27,7 @@ static PLACEHOLDER: LazyLock<Regex> = LazyLock::new(|| {
 
 /// Why a new password may not work as its owner expects. The text never has the password.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
-pub(crate) enum Flaw {
+pub(crate) enum PasswordFlaw {
     #[error("an empty password")]
     Empty,
     #[error("a password of more than {MAX_PASSWORD_BYTES} bytes")]
@@ -43,7 +43,7 @@ pub(crate) enum Flaw {
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Origin {
+pub(crate) enum PasswordOrigin {
     /// The password is written in a document or on a command line.
     Inline,
     /// It comes from a file, a variable or stdin.
@@ -51,19 +51,19 @@ pub(crate) enum Origin {
 }
 
 /// Returns the most serious flaw of a new password. The caller decides whether to refuse it.
-pub(crate) fn check(password: &[u8], origin: Origin) -> Result<(), Flaw> {
+pub(crate) fn check(password: &[u8], origin: PasswordOrigin) -> Result<(), PasswordFlaw> {
     if password.is_empty() {
-        Err(Flaw::Empty)
+        Err(PasswordFlaw::Empty)
     } else if password.len() > MAX_PASSWORD_BYTES {
-        Err(Flaw::TooLong)
+        Err(PasswordFlaw::TooLong)
     } else if VARIABLE.is_match(password) {
-        Err(Flaw::Variable)
-    } else if origin == Origin::Inline && PLACEHOLDER.is_match(password) {
-        Err(Flaw::Placeholder)
+        Err(PasswordFlaw::Variable)
+    } else if origin == PasswordOrigin::Inline && PLACEHOLDER.is_match(password) {
+        Err(PasswordFlaw::Placeholder)
     } else if password.contains(&b'\n') || password.contains(&b'\r') {
-        Err(Flaw::LineBreak)
+        Err(PasswordFlaw::LineBreak)
     } else if password.ends_with(b" ") || password.ends_with(b"\t") {
-        Err(Flaw::TrailingSpace)
+        Err(PasswordFlaw::TrailingSpace)
     } else {
         Ok(())
     }

@@ -4,10 +4,10 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use super::choice::ClusterPin;
-use super::state::core::{Core, Options};
-use super::transport::tls::Files;
+use super::state::core::{Core, HandleOptions};
+use super::transport::tls::PemFiles;
 use super::{Client, Config, Error, Proxy, Tls};
-use crate::base::container::Routes;
+use crate::base::container::WorkloadRoutes;
 use crate::base::tls::PemFile;
 
 /// Adds settings to a [`Config`]. Returned by [`Client::builder`].
@@ -31,12 +31,12 @@ use crate::base::tls::PemFile;
 pub struct ClientBuilder {
     pub(super) config: Config,
     pub(super) proxy: Proxy,
-    pub(super) pem: Files,
+    pub(super) pem: PemFiles,
     pub(super) checks_members: bool,
     pub(super) detects_restores: bool,
     pub(super) pin: Option<Arc<ClusterPin>>,
     pub(super) read_only: Option<Arc<str>>,
-    pub(super) routes: Routes,
+    pub(super) routes: WorkloadRoutes,
     pub(super) expected_members: BTreeMap<String, u64>,
 }
 
@@ -46,12 +46,12 @@ impl Client {
         ClientBuilder {
             config,
             proxy: Proxy::default(),
-            pem: Files::default(),
+            pem: PemFiles::default(),
             checks_members: true,
             detects_restores: true,
             pin: None,
             read_only: None,
-            routes: Routes::default(),
+            routes: WorkloadRoutes::default(),
             expected_members: BTreeMap::new(),
         }
     }
@@ -133,7 +133,7 @@ impl ClientBuilder {
     }
 
     /// Reaches the endpoints of containers and Pods through `routes`.
-    pub(crate) fn routes(self, routes: Routes) -> Self {
+    pub(crate) fn routes(self, routes: WorkloadRoutes) -> Self {
         Self { routes, ..self }
     }
 
@@ -148,6 +148,6 @@ impl ClientBuilder {
     ///
     /// Fails in the same cases as [`Client::new`].
     pub fn build(self) -> Result<Client, Error> {
-        Ok(Client { core: Core::new(self)?, options: Options::default() })
+        Ok(Client { core: Core::new(self)?, options: HandleOptions::default() })
     }
 }

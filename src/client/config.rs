@@ -180,7 +180,7 @@ impl Tls {
     ///
     /// Fails if a file is unreadable or invalid, or if the key does not match the certificate.
     pub fn check(&self) -> Result<(), ConfigError> {
-        super::transport::tls::Trust::new(self.clone()).settings().map(|_| ())
+        super::transport::tls::TlsCache::new(self.clone()).settings().map(|_| ())
     }
 }
 

@@ -74,7 +74,7 @@ mod watch;
 pub use crate::pb::status::Code;
 pub use builder::ClientBuilder;
 pub use cluster::discover::{DiscoverError, Resolver, Srv, discover};
-pub(crate) use cluster::history::History;
+pub(crate) use cluster::history::ClusterHistory;
 pub(crate) use cluster::{members, reconfigure};
 pub use concurrency::election::{Election, Observer, leader};
 pub use concurrency::keepalive::{KeepAlive, KeepAliveError};

@@ -10,7 +10,7 @@ pub(super) mod variables;
 use std::ffi::{OsStr, OsString};
 
 use crate::base::text::bounded;
-use crate::base::text::yaml::{self as strict, Entry, Purpose};
+use crate::base::text::yaml::{self as strict, DocumentPurpose, YamlEntry};
 
 /// The prefix of the variables of `ekctl`.
 pub(super) const PREFIX: &str = "ETCDCTL";
@@ -39,9 +39,9 @@ pub(super) fn whole_environment() -> impl Iterator<Item = (OsString, OsString)> 
 /// Call it before [`yaml`], which would drop a tag, and give an empty field its default.
 pub(super) fn check_yaml(
     text: &str,
-    purpose: Purpose,
+    purpose: DocumentPurpose,
     skipped_levels: usize,
-) -> Result<Vec<Entry>, String> {
+) -> Result<Vec<YamlEntry>, String> {
     let root = strict::parse(text, purpose).map_err(|error| error.with_line())?;
     Ok(root.map(|root| root.empty_fields(skipped_levels)).unwrap_or_default())
 }

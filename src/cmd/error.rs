@@ -3,7 +3,7 @@
 use std::fmt::Display;
 use std::io;
 
-use super::config::connection::{Setting, Sources};
+use super::config::connection::{ConnectionSetting, FlagSources};
 use super::output::{ShowError, write_stderr};
 use super::{Exit, Mode};
 use crate::base::diagnostic::Diagnostic;
@@ -25,7 +25,7 @@ struct Inner {
     compat_text: Option<String>,
     compat_exit: Option<Exit>,
     /// The connection settings that may be at fault, until a note names their sources.
-    suspects: &'static [Setting],
+    suspects: &'static [ConnectionSetting],
     /// Lines that follow the message and its hints.
     epilogue: String,
 }
@@ -128,13 +128,13 @@ impl Error {
         self
     }
 
-    pub(crate) fn suspect(mut self, settings: &'static [Setting]) -> Self {
+    pub(crate) fn suspect(mut self, settings: &'static [ConnectionSetting]) -> Self {
         self.0.suspects = settings;
         self
     }
 
     /// Adds a note for each suspected setting that a variable or a context has supplied.
-    pub(crate) fn name_sources(mut self, sources: &Sources) -> Self {
+    pub(crate) fn name_sources(mut self, sources: &FlagSources) -> Self {
         let suspects = std::mem::take(&mut self.0.suspects);
         let notes = suspects.iter().filter_map(|setting| sources.describe(*setting));
         self.map_diagnostic(|diagnostic| notes.fold(diagnostic, Diagnostic::note))

@@ -4,7 +4,7 @@ use std::io::Write;
 use std::process::ExitCode;
 
 use super::output::write_stderr;
-use super::parser::Message;
+use super::parser::ParserMessage;
 use super::{Error, Mode, Output};
 
 /// The result of a command. The codes match those of etcd's tools.
@@ -56,7 +56,7 @@ impl From<Exit> for ExitCode {
 }
 
 /// Prints a help page or a usage error, and returns its exit code.
-pub(super) fn print_message(message: &Message) -> Exit {
+pub(super) fn print_message(message: &ParserMessage) -> Exit {
     let mut out = Output::stdout();
     let written = out.write_all(message.stdout.as_bytes()).and_then(|()| out.flush());
     write_stderr(&message.stderr);

@@ -6,7 +6,7 @@
 
 use clap::{Arg, ValueEnum};
 
-use super::output::Format::{
+use super::output::OutputFormat::{
     self, Fields, Json, K8sJson, K8sYaml, Ndjson, Protobuf, Raw, Simple, Table, Yaml,
 };
 use super::output::ShowError;
@@ -14,23 +14,23 @@ pub(super) use super::parser::with_variant;
 use super::parser::{self, Inherited};
 use super::{Error, Mode};
 
-fn set(formats: &[Format]) -> Arg {
+fn set(formats: &[OutputFormat]) -> Arg {
     parser::formats(&Vec::from_iter(formats.iter().map(|format| format.name())))
 }
 
 /// Returns whether any command has this format. `text` is the default of `ek-dump-db`.
 pub(super) fn is_format(name: &[u8]) -> bool {
-    name == b"text" || Format::value_variants().iter().any(|it| it.name().as_bytes() == name)
+    name == b"text" || OutputFormat::value_variants().iter().any(|it| it.name().as_bytes() == name)
 }
 
 /// Parses the value of `--write-out`.
 ///
 /// Native mode rejects a format that the command does not declare. etcd's tools fail only when they
 /// print the result.
-pub(super) fn parse(name: &str, mode: Mode, command: &Inherited) -> Result<Format, Error> {
-    let format = Format::value_variants().iter().find(|format| format.name() == name);
+pub(super) fn parse(name: &str, mode: Mode, command: &Inherited) -> Result<OutputFormat, Error> {
+    let format = OutputFormat::value_variants().iter().find(|format| format.name() == name);
     let format = *format.ok_or_else(Error::unknown_format)?;
-    let declares = |format: Format| command.declares_format(format.name());
+    let declares = |format: OutputFormat| command.declares_format(format.name());
     match mode {
         Mode::Compat if format.is_in_etcd() => Ok(format),
         Mode::Native if declares(format) => Ok(format),

@@ -9,13 +9,13 @@ use std::path::{Path, PathBuf};
 use super::output::escape_controls;
 use super::parser::NATIVE_ONLY;
 use super::{Mode, Progress};
-use crate::backup::{self, Environment};
+use crate::backup::{self, StorageEnvironment};
 use crate::base::text::shell::quote_path;
 use crate::cmd::output::{stderr, warn, write_note};
 use crate::deployment::server_log::is_server_log;
 use crate::deployment::{configured_wal, settings_of};
 use crate::format::input::encryption::Identities;
-use crate::format::input::{self, Input, Options, SeparateWal, Subject};
+use crate::format::input::{self, InputOptions, InputSubject, SeparateWal, UnpackedInput};
 use crate::inspect::{self, Opening};
 use crate::recovery;
 
@@ -51,9 +51,9 @@ pub(crate) fn identities(files: &[PathBuf]) -> Identities {
 }
 
 impl InputArgs {
-    pub(crate) fn options(&self) -> Options {
-        let default = Options::default();
-        Options {
+    pub(crate) fn options(&self) -> InputOptions {
+        let default = InputOptions::default();
+        InputOptions {
             select: self.archive_path.clone(),
             max_bytes: self.max_unpacked_size.unwrap_or(default.max_bytes),
             max_entries: self.max_archive_entries.unwrap_or(default.max_entries),
@@ -83,7 +83,7 @@ impl<'a> WalChoice<'a> {
         flag.map_or(Self::Configured, Self::Given)
     }
 
-    pub(crate) fn apply(self, input: &mut Input, mode: Mode) {
+    pub(crate) fn apply(self, input: &mut UnpackedInput, mode: Mode) {
         let wal = match self {
             Self::Given(path) => {
                 Some(SeparateWal { directory: path.to_owned(), configured_in: None })
@@ -102,22 +102,22 @@ impl<'a> WalChoice<'a> {
 /// An input whose temporary files are also removed if a signal ends the process.
 #[derive(Debug)]
 pub(crate) struct Opened {
-    input: Input,
+    input: UnpackedInput,
     /// Present if the input is a continuous backup.
-    pub(crate) backup: Option<backup::Choice>,
+    pub(crate) backup: Option<backup::ChosenChain>,
 }
 
 impl Opened {
     /// Takes `path` as it is, for a command that changes it or that imitates etcd's tool.
     pub(crate) fn plain(path: &Path, wal: WalChoice<'_>, mode: Mode) -> Self {
-        let mut input = Input::plain(path);
+        let mut input = UnpackedInput::plain(path);
         wal.apply(&mut input, mode);
         Self { input, backup: None }
     }
 
     /// Returns what the readers of the data take.
-    pub(crate) fn files<'a>(&'a self, opening: &'a Opening) -> recovery::Input<'a> {
-        recovery::Input { path: self.path(), wal_dir: self.wal_dir(), opening }
+    pub(crate) fn files<'a>(&'a self, opening: &'a Opening) -> recovery::RecoveryInput<'a> {
+        recovery::RecoveryInput { path: self.path(), wal_dir: self.wal_dir(), opening }
     }
 
     /// Returns the path to show in a report.
@@ -133,7 +133,10 @@ impl Opened {
     }
 
     /// Unpacks the chain's snapshot, if this is a continuous backup.
-    pub(crate) fn chain_snapshot(&self, options: &Options) -> Result<Option<Self>, backup::Error> {
+    pub(crate) fn chain_snapshot(
+        &self,
+        options: &InputOptions,
+    ) -> Result<Option<Self>, backup::Error> {
         let Some(choice) = &self.backup else { return Ok(None) };
         let input = choice.open_snapshot(options, &environment())?;
         Ok(input.map(|input| Self { input, backup: None }))
@@ -141,15 +144,15 @@ impl Opened {
 }
 
 impl Deref for Opened {
-    type Target = Input;
+    type Target = UnpackedInput;
 
-    fn deref(&self) -> &Input {
+    fn deref(&self) -> &UnpackedInput {
         &self.input
     }
 }
 
 /// Returns the variables that may configure S3.
-pub(crate) fn environment() -> Environment {
+pub(crate) fn environment() -> StorageEnvironment {
     super::config::whole_environment()
         .filter_map(|(name, value)| Some((name.into_string().ok()?, value.into_string().ok()?)))
         .filter(|(_, value)| !value.is_empty())
@@ -161,7 +164,7 @@ pub(crate) fn environment() -> Environment {
 /// Call it outside the async runtime, because a download blocks.
 pub(crate) fn open(
     path: &Path,
-    options: &Options,
+    options: &InputOptions,
     wal: WalChoice<'_>,
     mode: Mode,
 ) -> Result<Opened, input::Error> {
@@ -178,7 +181,7 @@ pub(crate) fn open(
 /// Like [`open`], but leaves an omission and the note on the WAL to the checks that follow.
 pub(crate) fn open_for_checks(
     path: &Path,
-    options: &Options,
+    options: &InputOptions,
     wal: WalChoice<'_>,
     mode: Mode,
 ) -> Result<Opened, input::Error> {
@@ -204,7 +207,7 @@ pub(crate) fn open_for_checks(
     if mode == Mode::Native && is_server_log(input.path()) {
         warn(format_args!("{name} looks like a server log; read it with `ekutl logs`"));
     }
-    if matches!(options.subject, Subject::Keys | Subject::Member)
+    if matches!(options.subject, InputSubject::Keys | InputSubject::Member)
         && inspect::is_of_another_program(input.path())
     {
         return Err(input::Error::other_program(input.name()));
@@ -216,7 +219,7 @@ pub(crate) fn open_for_checks(
 }
 
 /// Warns if a reader of the input's database has to fall back on one meta page.
-pub(crate) fn warn_about_lost_meta(input: &Input) {
+pub(crate) fn warn_about_lost_meta(input: &UnpackedInput) {
     if let Some(lost) = inspect::LostMeta::find(input.path()) {
         warn(input.display(&lost.to_string()));
     }
@@ -229,7 +232,7 @@ pub(crate) fn describe_truncation(file: &Path) -> Option<String> {
 }
 
 /// Returns the next step for an input that turned out to be damaged.
-pub(crate) fn damage_hint(input: &Input) -> String {
+pub(crate) fn damage_hint(input: &UnpackedInput) -> String {
     let path = input.path();
     let name = quote_path(Path::new(input.name()));
     let doctor = format!("run `ekutl doctor {name}` to see what can be recovered");

@@ -1,6 +1,6 @@
 //! Turns the errors of a cluster into command errors, with a hint for each common cause.
 
-use super::config::connection::Setting;
+use super::config::connection::ConnectionSetting;
 use super::{Error, ErrorKind};
 use crate::client::{self, Cause, Code, Outcome, WatchError};
 use crate::inspect::HistoryError;
@@ -30,27 +30,27 @@ impl From<&client::Error> for Error {
 }
 
 /// Returns the connection settings that can cause `error`.
-pub(crate) fn suspects(error: &client::Error) -> &'static [Setting] {
+pub(crate) fn suspects(error: &client::Error) -> &'static [ConnectionSetting] {
     use client::ConfigError::{CertificateWithoutKey, File, KeyMismatch, NoPem, Tls};
     match error {
         client::Error::Login(error) => return suspects(error),
         client::Error::Config(
             CertificateWithoutKey(_) | File { .. } | KeyMismatch { .. } | NoPem { .. } | Tls(_),
-        ) => return &[Setting::Tls],
+        ) => return &[ConnectionSetting::Tls],
         _ => {}
     }
     // The right credentials fail in the same way on the wrong server.
     if error.is(errors::AUTH_FAILED) || error.is(errors::INVALID_AUTH_TOKEN) {
-        return &[Setting::Endpoints, Setting::Login];
+        return &[ConnectionSetting::Endpoints, ConnectionSetting::Login];
     }
     let failures = error.failures();
     if failures.iter().any(|failure| failure.cause.is_tls_failure()) {
-        return &[Setting::Endpoints, Setting::Tls];
+        return &[ConnectionSetting::Endpoints, ConnectionSetting::Tls];
     }
     if matches!(error, client::Error::Unreachable(_))
         || failures.iter().any(|failure| is_unreached(&failure.cause))
     {
-        return &[Setting::Endpoints];
+        return &[ConnectionSetting::Endpoints];
     }
     &[]
 }

@@ -2,7 +2,9 @@
 
 use super::output::warn;
 use super::{Error, Exit, config};
-use crate::base::container::{self, Container, Origin, Runner, Selector, Service, Workload};
+use crate::base::container::{
+    self, Container, EtcdService, Runner, Workload, WorkloadOrigin, WorkloadSelector,
+};
 use crate::base::diagnostic::Diagnostic;
 use crate::base::text::shell::quote_path;
 use crate::cmd::output::write_note;
@@ -45,8 +47,9 @@ impl WorkloadArgs {
     pub(super) fn find(&self, exit: Exit) -> Result<Option<Workload>, Error> {
         let [container, pod, context] =
             [&self.container, &self.pod, &self.kube_context].map(Option::as_deref);
-        let selector = Selector::parse(container, pod, context).map_err(Error::usage)?;
-        let found = selector.map(|selector| selector.find(&Origin::default(), true, runner()));
+        let selector = WorkloadSelector::parse(container, pod, context).map_err(Error::usage)?;
+        let found =
+            selector.map(|selector| selector.find(&WorkloadOrigin::default(), true, runner()));
         Ok(found.transpose().map_err(|error| Error::with(exit, error))?.inspect(report_choice))
     }
 }
@@ -81,7 +84,7 @@ pub(super) fn read_cluster_logs(workload: Workload, reader: &mut LogReader) -> R
         Err(error) => warn(format_args!("cannot look for other members: {error}")),
     }
     let mut failures = Vec::new();
-    for Service { workload, .. } in &members {
+    for EtcdService { workload, .. } in &members {
         failures.extend(read_logs(workload, None, reader).err());
         warn_about_log_file(workload);
         let state = workload.state();

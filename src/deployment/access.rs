@@ -3,11 +3,13 @@
 use std::fs::File;
 use std::path::{Path, PathBuf};
 
-use super::{Installer, Settings, UNKNOWN, service};
+use super::{Installer, MemberSettings, UNKNOWN, service};
 use crate::base::container::Workload;
 use crate::base::excerpt::Url;
 use crate::base::text::host::{is_loopback, is_wildcard};
-use crate::base::tls::{Chain, PemFile, Revoked, Roots, Usage, read_certificates};
+use crate::base::tls::{
+    CertificateChain, CertificateUsage, PemFile, RevokedSerials, Roots, read_certificates,
+};
 use crate::client::Endpoint;
 use crate::deployment::server_config::Flag;
 use crate::deployment::server_log::Time;
@@ -40,7 +42,7 @@ impl Credentials {
     }
 }
 
-pub(crate) fn credentials(settings: &Settings) -> Credentials {
+pub(crate) fn credentials(settings: &MemberSettings) -> Credentials {
     let server = file(settings, Flag::CertFile);
     let stems = settings.installer.map(Installer::client_certificates).unwrap_or_default();
     let mut authorities = [Flag::TrustedCaFile, Flag::PeerTrustedCaFile]
@@ -48,7 +50,8 @@ pub(crate) fn credentials(settings: &Settings) -> Credentials {
         .filter_map(|flag| file(settings, flag));
     // An installer's certificates are valid again after the repair that these files will check.
     let issuer = authorities.find(|ca| {
-        !stems.is_empty() || server.as_ref().is_some_and(|cert| is_trusted(cert, ca, Usage::Server))
+        !stems.is_empty()
+            || server.as_ref().is_some_and(|cert| is_trusted(cert, ca, CertificateUsage::Server))
     });
     let installed = stems.iter().filter_map(|stem| installed_pair(settings, stem));
     let pairs = [[Flag::CertFile, Flag::KeyFile], [Flag::PeerCertFile, Flag::PeerKeyFile]];
@@ -62,66 +65,70 @@ pub(crate) fn credentials(settings: &Settings) -> Credentials {
     }
 }
 
-fn other_server_name(settings: &Settings, certificate: &Path) -> Option<String> {
+fn other_server_name(settings: &MemberSettings, certificate: &Path) -> Option<String> {
     let advertised = service(settings.workload.clone()?).server_name;
-    let leaf = Chain::read(certificate).ok()?.leaf;
+    let leaf = CertificateChain::read(certificate).ok()?.leaf;
     let name =
         [&advertised, "localhost", "127.0.0.1"].into_iter().find(|name| leaf.is_valid_for(name));
     name.filter(|name| *name != advertised).map(str::to_owned)
 }
 
 /// Returns `STEM.crt` and `STEM.key` in the directory of the member's CA, if both exist.
-fn installed_pair(settings: &Settings, stem: &str) -> Option<[PathBuf; 2]> {
+fn installed_pair(settings: &MemberSettings, stem: &str) -> Option<[PathBuf; 2]> {
     let ca = file(settings, Flag::TrustedCaFile)?;
     let pair = ["crt", "key"].map(|end| ca.with_file_name(format!("{stem}.{end}")));
     pair.iter().all(|path| path.is_file()).then_some(pair)
 }
 
 /// Returns the certificate and the key that two flags name, if the member accepts them.
-fn accepted_pair(settings: &Settings, flags: [Flag; 2]) -> Option<[PathBuf; 2]> {
+fn accepted_pair(settings: &MemberSettings, flags: [Flag; 2]) -> Option<[PathBuf; 2]> {
     let [cert, key] = flags.map(|flag| file(settings, flag));
     let pair = [cert?, key?];
     accepts(settings, &pair[0]).then_some(pair)
 }
 
 /// Returns the flags with which `ekctl` passes the member's handshake.
-pub(crate) fn tls_flags(settings: &Settings) -> Option<Vec<String>> {
+pub(crate) fn tls_flags(settings: &MemberSettings) -> Option<Vec<String>> {
     let found = credentials(settings);
     found.are_complete().then(|| found.flags())
 }
 
 /// Returns the file on this machine that a flag names, if it exists.
-fn file(settings: &Settings, flag: Flag) -> Option<PathBuf> {
+fn file(settings: &MemberSettings, flag: Flag) -> Option<PathBuf> {
     settings.path(flag).ok()?.filter(|path| path.is_file())
 }
 
 /// Returns whether the member's CA has signed a client certificate, and has not revoked it.
-pub(crate) fn accepts(settings: &Settings, certificate: &Path) -> bool {
+pub(crate) fn accepts(settings: &MemberSettings, certificate: &Path) -> bool {
     let Some(ca) = file(settings, Flag::TrustedCaFile) else { return false };
-    is_trusted(certificate, &ca, Usage::Client) && is_revoked(settings, certificate) != Some(true)
+    is_trusted(certificate, &ca, CertificateUsage::Client)
+        && is_revoked(settings, certificate) != Some(true)
 }
 
 /// Returns `None` if there is no revocation list, or if a file cannot be read.
-fn is_revoked(settings: &Settings, certificate: &Path) -> Option<bool> {
+fn is_revoked(settings: &MemberSettings, certificate: &Path) -> Option<bool> {
     let pem = PemFile::read(&file(settings, Flag::ClientCrlFile)?).ok()?;
-    let list = Revoked::parse(&pem).ok()?;
+    let list = RevokedSerials::parse(&pem).ok()?;
     let chain = read_certificates(certificate).ok()?;
     Some(list.check(chain.first()?).is_err())
 }
 
-fn is_trusted(file: &Path, ca: &Path, usage: Usage) -> bool {
+fn is_trusted(file: &Path, ca: &Path, usage: CertificateUsage) -> bool {
     let roots = PemFile::read(ca).and_then(|pem| Roots::from_pem(&pem));
-    let (Ok(chain), Ok(roots), Some(now)) = (Chain::read(file), roots, Time::now().utc()) else {
+    let (Ok(chain), Ok(roots), Some(now)) =
+        (CertificateChain::read(file), roots, Time::now().utc())
+    else {
         return false;
     };
     // The issuer of an expired server certificate is still the right CA for a client.
-    let last_valid = if usage == Usage::Server { chain.leaf.not_after - 1 } else { i64::MAX };
+    let last_valid =
+        if usage == CertificateUsage::Server { chain.leaf.not_after - 1 } else { i64::MAX };
     chain.allows(usage) && chain.verify(&roots, usage, now.unix_seconds().min(last_valid)).is_ok()
 }
 
 /// How the doctor of a node connects to its member.
-pub(crate) struct Access<'a> {
-    pub(crate) target: Target<'a>,
+pub(crate) struct MemberAccess<'a> {
+    pub(crate) target: AccessTarget<'a>,
     /// Whether the connection to this member uses the certificates.
     pub(crate) uses_tls: bool,
     /// A metrics listener that needs no certificate.
@@ -131,26 +138,31 @@ pub(crate) struct Access<'a> {
     pub(crate) client: Option<[PathBuf; 2]>,
 }
 
-pub(crate) enum Target<'a> {
+pub(crate) enum AccessTarget<'a> {
     Workload(&'a Workload),
     Endpoint(Url),
 }
 
-impl<'a> Access<'a> {
+impl<'a> MemberAccess<'a> {
     /// Returns `None` if the member is stopped, or has no known URL.
-    pub(crate) fn of(settings: &'a Settings) -> Option<Self> {
+    pub(crate) fn of(settings: &'a MemberSettings) -> Option<Self> {
         let (target, metrics_url) = match &settings.workload {
             Some(workload) if !workload.state().is_running => return None,
-            Some(workload) => (Target::Workload(workload), None),
+            Some(workload) => (AccessTarget::Workload(workload), None),
             None => {
                 let metrics =
                     settings.urls(Flag::ListenMetricsUrls).into_iter().find(|url| !url.is_https());
-                (Target::Endpoint(local_endpoint(settings)?), metrics.map(|url| on_this_host(&url)))
+                (
+                    AccessTarget::Endpoint(local_endpoint(settings)?),
+                    metrics.map(|url| on_this_host(&url)),
+                )
             }
         };
         let uses_tls = match &target {
-            Target::Workload(_) => settings.urls(Flag::ListenClientUrls).iter().any(Url::is_https),
-            Target::Endpoint(url) => url.is_https(),
+            AccessTarget::Workload(_) => {
+                settings.urls(Flag::ListenClientUrls).iter().any(Url::is_https)
+            }
+            AccessTarget::Endpoint(url) => url.is_https(),
         };
         let mut access = Self { target, uses_tls, metrics_url, ca: None, client: None };
         // The other members are reached at their advertised URLs.
@@ -160,7 +172,7 @@ impl<'a> Access<'a> {
         Some(access)
     }
 
-    fn add_certificates(&mut self, settings: &Settings) {
+    fn add_certificates(&mut self, settings: &MemberSettings) {
         let found = credentials(settings);
         // Without a client certificate, the CA still makes the error name what is missing.
         let has_issuer = found.ca.is_some() && found.ca != file(settings, Flag::CertFile);
@@ -174,8 +186,9 @@ impl<'a> Access<'a> {
 /// Returns the URL at which the member's own node reaches it.
 ///
 /// Prefers a listener that the certificate names. An advertised URL can lead to a load balancer.
-pub(crate) fn local_endpoint(settings: &Settings) -> Option<Url> {
-    let certificate = file(settings, Flag::CertFile).and_then(|path| Chain::read(&path).ok());
+pub(crate) fn local_endpoint(settings: &MemberSettings) -> Option<Url> {
+    let certificate =
+        file(settings, Flag::CertFile).and_then(|path| CertificateChain::read(&path).ok());
     let listeners =
         settings.values.get(&Flag::ListenClientUrls).into_iter().flat_map(|urls| urls.split(','));
     let listeners = listeners.filter(|url| !url.contains(UNKNOWN));

@@ -6,11 +6,11 @@ use super::UNKNOWN;
 use crate::base::go::args::GoArgs;
 use crate::deployment::server_config::environment::etcd_flag;
 use crate::deployment::server_config::legacy::{self, Legacy};
-use crate::deployment::server_config::{Flag, Kind};
+use crate::deployment::server_config::{Flag, FlagKind};
 
 /// The arguments of etcd. Their values can hold passwords, so this type has no `Debug`.
 #[derive(Default)]
-pub(crate) struct CommandLine(pub(super) Vec<Argument>);
+pub(crate) struct EtcdCommandLine(pub(super) Vec<Argument>);
 
 /// Positions count from 1.
 pub(super) enum Argument {
@@ -26,7 +26,7 @@ pub(super) enum Argument {
     Unknown(usize),
 }
 
-impl CommandLine {
+impl EtcdCommandLine {
     /// Parses the words after the program. Unlike etcd, this continues after an error.
     pub(crate) fn parse(words: &[String]) -> Self {
         let all: Vec<_> = words.iter().map(OsString::from).collect();
@@ -49,7 +49,7 @@ impl CommandLine {
             let name = flag.name.to_string();
             let kind = etcd_flag(&name).map(Flag::kind).or(legacy::find(&name).map(Legacy::kind));
             let has_no_value = words.get(position).is_none_or(|next| next.starts_with('-'));
-            let value = rest.value(&flag, kind.map_or(has_no_value, |kind| kind == Kind::Bool));
+            let value = rest.value(&flag, kind.map_or(has_no_value, |kind| kind == FlagKind::Bool));
             let value = value.ok().map(|bytes| String::from_utf8_lossy(bytes).into_owned());
             arguments.push(Argument::Flag { name, value, position });
         }

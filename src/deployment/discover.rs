@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 
 use super::config::unit;
 use super::error::unreadable;
-use super::{Error, Installer, Root, Settings, load};
+use super::{Error, Installer, MemberSettings, NodeRoot, load};
 use crate::base::disk::parent_of;
 use crate::deployment::server_config::Flag;
 use crate::format::data_dir::{layout, member_of};
@@ -25,8 +25,8 @@ impl fmt::Display for OtherConfiguration {
 /// Returns the settings of the etcd on this machine whose data directory is `data_dir`.
 ///
 /// Settings that cannot be read name no directory.
-pub(crate) fn settings_of(data_dir: &Path) -> Option<Settings> {
-    let root = Root::default();
+pub(crate) fn settings_of(data_dir: &Path) -> Option<MemberSettings> {
+    let root = NodeRoot::default();
     let first = discover(&root).ok()?;
     if first.has_data_dir(data_dir) {
         return Some(first);
@@ -41,7 +41,7 @@ pub(crate) fn settings_of(data_dir: &Path) -> Option<Settings> {
 ///
 /// `find` returns the settings that name a data directory. They count only if `member/wal` has no
 /// segments, because a stale unit can name the WAL of earlier data.
-pub(crate) fn configured_wal<S: Borrow<Settings>>(
+pub(crate) fn configured_wal<S: Borrow<MemberSettings>>(
     path: &Path,
     find: impl FnOnce(&Path) -> Option<S>,
 ) -> Option<SeparateWal> {
@@ -64,7 +64,7 @@ pub(crate) fn configured_wal<S: Borrow<Settings>>(
     Some(SeparateWal { directory, configured_in: Some(settings.place()) })
 }
 
-pub(crate) fn discover(root: &Root) -> Result<Settings, Error> {
+pub(crate) fn discover(root: &NodeRoot) -> Result<MemberSettings, Error> {
     let top = root.directory().unwrap_or(Path::new("/"));
     let places = Installer::ALL.map(|installer| top.join(installer.configuration()));
     // A file that cannot be examined counts, so that its error is reported.
@@ -126,7 +126,7 @@ mod tests {
         for member in ["data/member", "data/member.old", "copy/member"] {
             create(&format!("{member}/snap/db"));
         }
-        let mut settings = Settings::default();
+        let mut settings = MemberSettings::default();
         settings.set(Flag::DataDir, path("data").to_str().unwrap());
         settings.set(Flag::WalDir, path("disk").to_str().unwrap());
         let find = |data: &Path| settings.has_data_dir(data).then_some(&settings);

@@ -2,10 +2,10 @@
 
 use std::path::{Path, PathBuf};
 
-use super::Settings;
+use super::MemberSettings;
 use crate::base::excerpt::Url;
 use crate::deployment::server_config::Flag;
-use crate::deployment::server_log::{Member, Report};
+use crate::deployment::server_log::{LoggedMember, ServerLogReport};
 use crate::format::data_dir::layout;
 use crate::inspect::restored::stored_members;
 use crate::inspect::{self, Opening};
@@ -21,13 +21,13 @@ const ADDRESSES: [Flag; 6] = [
 
 /// `data_dir` is the directory that the user gave.
 pub(crate) fn add_logged_settings(
-    settings: &mut Settings,
-    log: &Report,
+    settings: &mut MemberSettings,
+    log: &ServerLogReport,
     data_dir: Option<&Path>,
     opening: &Opening,
 ) {
     let Some(member) = logged_member(settings, log) else { return };
-    let is_open = |settings: &Settings, flag| {
+    let is_open = |settings: &MemberSettings, flag| {
         !settings.is_known(flag) && (!settings.is_complete || settings.is_set(flag))
     };
     let data = value(member, Flag::DataDir);
@@ -63,8 +63,8 @@ pub(crate) fn add_logged_settings(
 
 /// Returns where the log puts the WAL of `data_dir`, if neither the settings nor the directory have one.
 pub(crate) fn logged_wal_dir(
-    settings: &Settings,
-    log: &Report,
+    settings: &MemberSettings,
+    log: &ServerLogReport,
     data_dir: &Path,
 ) -> Option<PathBuf> {
     if settings.is_complete || settings.is_set(Flag::WalDir) || data_dir.join(layout::WAL).exists()
@@ -81,7 +81,7 @@ pub(crate) fn logged_wal_dir(
 }
 
 /// Returns whether the log's only member has another name and another data directory than `settings`.
-pub(crate) fn is_of_another_etcd(settings: &Settings, log: &Report) -> bool {
+pub(crate) fn is_of_another_etcd(settings: &MemberSettings, log: &ServerLogReport) -> bool {
     let [member] = &log.members[..] else { return false };
     let (Some(name), Some(data_dir), Some(logged)) =
         (settings.member_facts().name, settings.own_data_dir(), value(member, Flag::DataDir))
@@ -91,7 +91,10 @@ pub(crate) fn is_of_another_etcd(settings: &Settings, log: &Report) -> bool {
     name != member.name && !data_dir.ends_with(logged)
 }
 
-fn logged_member<'a>(settings: &Settings, log: &'a Report) -> Option<&'a Member> {
+fn logged_member<'a>(
+    settings: &MemberSettings,
+    log: &'a ServerLogReport,
+) -> Option<&'a LoggedMember> {
     let name = settings.text(Flag::Name);
     let mut members =
         log.members.iter().filter(|member| name.is_none_or(|name| member.name == name));
@@ -100,11 +103,11 @@ fn logged_member<'a>(settings: &Settings, log: &'a Report) -> Option<&'a Member>
     (is_only && value(member, Flag::DataDir).is_some()).then_some(member)
 }
 
-fn flag_value(member: &Member, flag: Flag) -> Option<String> {
+fn flag_value(member: &LoggedMember, flag: Flag) -> Option<String> {
     member.last_start.as_ref()?.flag_value(flag.name()).filter(|value| !value.is_empty())
 }
 
-fn value(member: &Member, flag: Flag) -> Option<&str> {
+fn value(member: &LoggedMember, flag: Flag) -> Option<&str> {
     member
         .last_start
         .as_ref()?
@@ -115,7 +118,7 @@ fn value(member: &Member, flag: Flag) -> Option<&str> {
 }
 
 /// A start that fails early logs no ID, so the name and the peer URL must do.
-fn belongs_to(member: &Member, data: &Path, wal: Option<&Path>, opening: &Opening) -> bool {
+fn belongs_to(member: &LoggedMember, data: &Path, wal: Option<&Path>, opening: &Opening) -> bool {
     let Ok(stored) = inspect::members(data, wal, opening) else { return false };
     let Some(writer) = stored.writer else { return false };
     let facts = stored_members(&stored).remove(&writer.node_id).unwrap_or_default();

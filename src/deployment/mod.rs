@@ -7,8 +7,8 @@
 //! runtime, but judge no fault. Their only request to etcd is for the member list, in `peers`.
 //!
 //! ```text
-//!  discover, installer  find the configuration on a node, below a `Root`
-//!  config               read a unit, a manifest, a container or a YAML file into `Settings`
+//!  discover, installer  find the configuration on a node, below a `NodeRoot`
+//!  config               read a unit, a manifest, a container or a YAML file into `MemberSettings`
 //!  process              find a running etcd, and translate its paths
 //!  command_line         split etcd's arguments, once
 //!  obsolete             say what a later release does with a setting that it lacks
@@ -35,8 +35,10 @@ pub(crate) mod server_log;
 mod settings;
 pub(crate) mod storage;
 
-pub(crate) use access::{Access, Target, accepts, credentials, local_endpoint, tls_flags};
-pub(crate) use command_line::CommandLine;
+pub(crate) use access::{
+    AccessTarget, MemberAccess, accepts, credentials, local_endpoint, tls_flags,
+};
+pub(crate) use command_line::EtcdCommandLine;
 pub(crate) use config::{
     Requirement, UnitNeed, connection_settings, identity, load, load_for_client, load_process,
     load_workload, read_named, service, target_service,
@@ -45,9 +47,9 @@ pub(crate) use discover::{configured_wal, discover, settings_of};
 pub(crate) use error::Error;
 pub(crate) use installer::Installer;
 pub(crate) use logged_settings::{add_logged_settings, is_of_another_etcd, logged_wal_dir};
-pub(crate) use obsolete::{Fate, Obsolete, Source, Successor};
+pub(crate) use obsolete::{Fate, Obsolete, SettingForm, SuccessorSetting};
 pub(crate) use peers::{PATIENCE, PeerSearch, peers};
-pub(crate) use process::Process;
-pub(crate) use root::Root;
+pub(crate) use process::EtcdProcess;
+pub(crate) use root::NodeRoot;
 use settings::Mount;
-pub(crate) use settings::{NEXT_VERSION_FLAG, Rejection, Settings, UNKNOWN};
+pub(crate) use settings::{MemberSettings, NEXT_VERSION_FLAG, RejectedSetting, UNKNOWN};

@@ -3,7 +3,7 @@
 //! etcd exits on a flag that it lacks, but ignores such a variable or YAML key. It exits on a removed
 //! value in any of these forms.
 
-use super::Settings;
+use super::MemberSettings;
 use crate::base::go;
 use crate::base::release::READABLE;
 use crate::deployment::server_config::Flag;
@@ -13,13 +13,13 @@ use crate::ops::v2_api::V2Api;
 
 /// The form in which a setting is written.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Source {
+pub(crate) enum SettingForm {
     Flag,
     Variable,
     FileKey,
 }
 
-impl Source {
+impl SettingForm {
     pub(super) fn spell(self, flag: &str) -> String {
         match self {
             Self::Flag => format!("--{flag}"),
@@ -33,7 +33,7 @@ impl Source {
 pub(crate) struct Obsolete {
     pub(crate) name: String,
     value: String,
-    source: Source,
+    source: SettingForm,
 }
 
 /// What a release does with a setting that it no longer has. The text spells the setting.
@@ -44,13 +44,13 @@ pub(crate) enum Fate {
 }
 
 /// The setting that replaces an obsolete one.
-pub(crate) struct Successor {
+pub(crate) struct SuccessorSetting {
     pub(crate) text: String,
     /// The first minor version that has it.
     pub(crate) since: i64,
 }
 
-impl Settings {
+impl MemberSettings {
     /// Returns whether these settings turn the v2 API on, in a release that has it.
     pub(crate) fn v2_api(&self) -> V2Api {
         // The last mention applies.
@@ -66,7 +66,7 @@ impl Settings {
 
 impl Obsolete {
     /// Returns `None` if every release accepts the setting.
-    pub(super) fn of(name: &str, value: &str, source: Source) -> Option<Self> {
+    pub(super) fn of(name: &str, value: &str, source: SettingForm) -> Option<Self> {
         legacy::removed_by(READABLE.newest, name, value)?;
         Some(Self { name: name.to_owned(), value: value.to_owned(), source })
     }
@@ -78,14 +78,14 @@ impl Obsolete {
         let is_whole_setting = legacy::removed_by(minor, &self.name, value)? == self.name;
         if is_whole_setting {
             return match self.source {
-                Source::Flag => Some(Fate::Rejected(spelled)),
+                SettingForm::Flag => Some(Fate::Rejected(spelled)),
                 _ => self.has_effect().then_some(Fate::Ignored(spelled)),
             };
         }
         match self.source {
             // etcd validates no other of these values in its file.
-            Source::FileKey if self.name != Flag::Logger.name() => None,
-            Source::FileKey => Some(Fate::Rejected(format!("`{spelled}: {value}`"))),
+            SettingForm::FileKey if self.name != Flag::Logger.name() => None,
+            SettingForm::FileKey => Some(Fate::Rejected(format!("`{spelled}: {value}`"))),
             _ => Some(Fate::Rejected(format!("{spelled}={value}"))),
         }
     }
@@ -103,28 +103,28 @@ impl Obsolete {
     }
 
     /// `gates` is the form in which the member already sets feature gates. etcd rejects a second one.
-    pub(crate) fn successor(&self, gates: Option<Source>) -> Option<Successor> {
+    pub(crate) fn successor(&self, gates: Option<SettingForm>) -> Option<SuccessorSetting> {
         let (flag, text) = match legacy::find(&self.name)? {
             Legacy::Renamed(flag) => (flag, self.source.spell(flag.name())),
             Legacy::Gate(gate) => {
                 let flag = Flag::FeatureGates;
                 let on = self.boolean()?;
                 let text = match gates.unwrap_or(self.source) {
-                    Source::Flag => format!("--{flag}={gate}={on}"),
+                    SettingForm::Flag => format!("--{flag}={gate}={on}"),
                     source => format!("{gate}={on} in {}", source.spell(flag.name())),
                 };
                 (flag, text)
             }
             _ => return None,
         };
-        Some(Successor { text, since: legacy::first_release(flag).0 })
+        Some(SuccessorSetting { text, since: legacy::first_release(flag).0 })
     }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::deployment::{Root, load};
+    use crate::deployment::{NodeRoot, load};
 
     #[test]
     fn any_form_turns_the_v2_api_on() {
@@ -138,8 +138,8 @@ mod tests {
         ] {
             let path = directory.path().join(name);
             std::fs::write(&path, text).unwrap();
-            assert_eq!(load(&path, &Root::default()).unwrap().v2_api(), expected, "{text}");
+            assert_eq!(load(&path, &NodeRoot::default()).unwrap().v2_api(), expected, "{text}");
         }
-        assert_eq!(Settings::unavailable(&Root::default(), "").v2_api(), V2Api::Unknown);
+        assert_eq!(MemberSettings::unavailable(&NodeRoot::default(), "").v2_api(), V2Api::Unknown);
     }
 }

@@ -6,7 +6,7 @@
 use std::time::Duration;
 
 use super::service;
-use crate::base::container::{self, Service};
+use crate::base::container::{self, EtcdService};
 use crate::client::Client;
 use crate::pb::etcdserverpb::{Member, MemberListRequest};
 
@@ -14,13 +14,13 @@ use crate::pb::etcdserverpb::{Member, MemberListRequest};
 pub(crate) const PATIENCE: Duration = Duration::from_secs(3);
 
 /// Finds the workloads that may be the other members, without a request to etcd.
-pub(crate) fn peers(own: &Service) -> Result<Vec<Service>, container::Error> {
+pub(crate) fn peers(own: &EtcdService) -> Result<Vec<EtcdService>, container::Error> {
     Ok(own.peers_among(own.workload.neighbors()?.into_iter().map(service).collect()))
 }
 
 /// What a cluster says about the peers of one member.
 pub(crate) struct PeerSearch<'a> {
-    own: &'a Service,
+    own: &'a EtcdService,
     /// The other members, or `None` if nobody sent a list.
     listed: Option<Vec<Member>>,
 }
@@ -30,9 +30,9 @@ impl<'a> PeerSearch<'a> {
     ///
     /// If nobody answers, and the settings leave a doubt, this waits up to `wait` for `own`.
     pub(crate) async fn run<E>(
-        own: &'a Service,
-        candidates: &[Service],
-        connect: impl Fn(&Service) -> Result<Client, E>,
+        own: &'a EtcdService,
+        candidates: &[EtcdService],
+        connect: impl Fn(&EtcdService) -> Result<Client, E>,
         wait: Option<Duration>,
     ) -> Result<Self, E> {
         let unproven: Vec<_> = candidates.iter().filter(|it| !own.is_configured_with(it)).collect();
@@ -56,16 +56,16 @@ impl<'a> PeerSearch<'a> {
     }
 
     /// Returns whether a command may send its requests to `candidate`.
-    pub(crate) fn is_member(&self, candidate: &Service) -> bool {
+    pub(crate) fn is_member(&self, candidate: &EtcdService) -> bool {
         self.is_listed(candidate).unwrap_or_else(|| self.own.is_configured_with(candidate))
     }
 
     /// Also accepts a candidate that only the settings name, because it may have split off.
-    pub(crate) fn may_be_member(&self, candidate: &Service) -> bool {
+    pub(crate) fn may_be_member(&self, candidate: &EtcdService) -> bool {
         self.own.is_configured_with(candidate) || self.is_listed(candidate) != Some(false)
     }
 
-    fn is_listed(&self, candidate: &Service) -> Option<bool> {
+    fn is_listed(&self, candidate: &EtcdService) -> Option<bool> {
         Some(self.listed.as_ref()?.iter().any(|member| candidate.may_run(member)))
     }
 }
@@ -85,7 +85,7 @@ impl MemberList {
     }
 
     /// Returns every member but that of `service`, or `None` if the list is of another cluster.
-    fn peers_of(mut self, service: &Service) -> Option<Vec<Member>> {
+    fn peers_of(mut self, service: &EtcdService) -> Option<Vec<Member>> {
         let at = self.others.iter().position(|member| service.may_run(member))?;
         self.others.remove(at);
         self.others.extend(self.sender);

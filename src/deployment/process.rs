@@ -8,7 +8,7 @@ use std::os::unix::fs::MetadataExt as _;
 use std::path::{Path, PathBuf};
 
 use super::error::unreadable;
-use super::{Error, Root};
+use super::{Error, NodeRoot};
 use crate::base::excerpt::Url;
 use crate::base::os::procfs::{self, command_line, entry, mounts};
 use crate::client::Endpoint;
@@ -17,7 +17,7 @@ use crate::client::Endpoint;
 const TRANSIENT: [&str; 4] = ["/proc", "/dev/fd", "/run/credentials", "/var/lib/kubelet/pods"];
 
 /// An etcd server in this network namespace. Its arguments can hold passwords.
-pub(crate) struct Process {
+pub(crate) struct EtcdProcess {
     pub(crate) pid: u32,
     pub(super) command: Vec<String>,
     /// The target of `chroot`, or `/`.
@@ -26,7 +26,7 @@ pub(crate) struct Process {
     pub(super) directory: PathBuf,
 }
 
-impl Process {
+impl EtcdProcess {
     /// Returns the IDs of the etcd servers on this machine, in order.
     pub(crate) fn list() -> Vec<u32> {
         let mut pids: Vec<u32> = procfs::pids()
@@ -78,7 +78,7 @@ impl Process {
 
     /// Translates an absolute path of the process into one that works while the process runs.
     pub(super) fn current_path(&self, path: &Path) -> PathBuf {
-        Root::at(&entry(self.pid, "root")).locate(path)
+        NodeRoot::at(&entry(self.pid, "root")).locate(path)
     }
 
     /// Translates an absolute path of the process into one that outlives the process.

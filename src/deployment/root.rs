@@ -9,9 +9,9 @@ const MAX_LINKS: usize = 40;
 
 /// The directory that stands for the node's `/`. The default is this machine.
 #[derive(Debug, Clone, Default)]
-pub(crate) struct Root(Option<PathBuf>);
+pub(crate) struct NodeRoot(Option<PathBuf>);
 
-impl Root {
+impl NodeRoot {
     pub(crate) fn at(directory: &Path) -> Self {
         Self((directory != Path::new("/")).then(|| directory.to_owned()))
     }
@@ -62,7 +62,7 @@ impl Root {
         self.try_list(directory).unwrap_or_default()
     }
 
-    /// Like [`Root::list`], but fails if the directory may exist and cannot be read.
+    /// Like [`NodeRoot::list`], but fails if the directory may exist and cannot be read.
     pub(crate) fn try_list(&self, directory: &Path) -> io::Result<Vec<(String, PathBuf)>> {
         let entries = match fs::read_dir(self.confine(directory)) {
             Err(error)

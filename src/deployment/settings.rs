@@ -4,15 +4,15 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
 use super::discover::OtherConfiguration;
-use super::{Installer, Obsolete, Process, Root, Source, UnitNeed};
-use crate::base::container::{State, Workload};
+use super::{EtcdProcess, Installer, NodeRoot, Obsolete, SettingForm, UnitNeed};
+use crate::base::container::{Workload, WorkloadState};
 use crate::base::disk::{OnDisk, Storage as _};
 use crate::base::excerpt::{Url, is_key_data};
 use crate::base::release::EtcdVersion;
 use crate::base::text::initial_cluster;
-use crate::deployment::server_config::file_keys::Mismatch;
+use crate::deployment::server_config::file_keys::TypeMismatch;
 use crate::deployment::server_config::image::default_data_dir;
-use crate::deployment::server_config::{Flag, Kind};
+use crate::deployment::server_config::{Flag, FlagKind};
 use crate::inspect::MemberFacts;
 
 /// Stands for a part of a value that only the running system knows. No argument can contain it.
@@ -23,17 +23,17 @@ pub(crate) const NEXT_VERSION_FLAG: &str = "next-cluster-version-compatible";
 
 /// The values can hold passwords, so this type has no `Debug`.
 #[derive(Default)]
-pub(crate) struct Settings {
-    pub(crate) root: Root,
+pub(crate) struct MemberSettings {
+    pub(crate) root: NodeRoot,
     pub(crate) installer: Option<Installer>,
     /// The container or Pod that `--container` or `--pod` named.
     pub(crate) workload: Option<Workload>,
     /// The process that `--pid` named.
-    pub(crate) process: Option<Process>,
+    pub(crate) process: Option<EtcdProcess>,
     /// The workloads of the other members, the running ones first.
     pub(crate) peers: Vec<Workload>,
     /// What the container runtime says about etcd.
-    pub(crate) state: Option<State>,
+    pub(crate) state: Option<WorkloadState>,
     /// Nothing shows that etcd's files are on this machine, so no local path stands for them.
     pub(crate) is_remote: bool,
     /// The files that were read, the main one first.
@@ -44,14 +44,14 @@ pub(crate) struct Settings {
     pub(crate) config_path: Option<PathBuf>,
     /// The values that apply, by flag. A boolean is `true` or `false`.
     pub(super) values: BTreeMap<Flag, String>,
-    pub(super) sources: BTreeMap<Flag, Source>,
+    pub(super) sources: BTreeMap<Flag, SettingForm>,
     /// Every source of settings was read, so a flag without a value has its default.
     pub(crate) is_complete: bool,
     /// The names of the flags on the command line, if that is known.
     pub(crate) command_line: Option<BTreeSet<String>>,
     /// The settings that apply, and that some release no longer has.
     pub(crate) obsolete: Vec<Obsolete>,
-    pub(crate) rejections: Vec<Rejection>,
+    pub(crate) rejections: Vec<RejectedSetting>,
     /// [`NEXT_VERSION_FLAG`] is on. No later version has that flag, so it is not among the values.
     pub(crate) accepts_next_version: bool,
     /// `--discovery` is set. etcd 3.7 lacks that flag, so it is not among the values either.
@@ -93,7 +93,7 @@ pub(crate) struct Mount {
 }
 
 /// A setting that keeps etcd from starting. It holds names, and never a value.
-pub(crate) enum Rejection {
+pub(crate) enum RejectedSetting {
     Undefined {
         flag: String,
         similar: Option<&'static str>,
@@ -103,7 +103,7 @@ pub(crate) enum Rejection {
     /// `peer-transport-security` has no keys, which etcd rejects since 3.6.
     EmptyPeerSection,
     /// A key of the config file has the wrong type, lacks a value, or conflicts with its successor.
-    FileKey(Mismatch),
+    FileKey(TypeMismatch),
     Conflict {
         flag: String,
         variable: String,
@@ -123,15 +123,15 @@ pub(crate) enum Rejection {
     MissingFile(PathBuf),
 }
 
-impl Settings {
+impl MemberSettings {
     /// Returns empty settings, for a node whose configuration was not found.
-    pub(crate) fn unavailable(root: &Root, reason: &str) -> Self {
+    pub(crate) fn unavailable(root: &NodeRoot, reason: &str) -> Self {
         let skipped = vec![format!("the settings and certificates: {reason}")];
         Self { root: root.clone(), skipped, ..Self::default() }
     }
 
     /// Takes the paths for those of the node, and supplies the installer's CA if they name none.
-    pub(crate) fn installed_by(self, installer: Installer, root: &Root) -> Self {
+    pub(crate) fn installed_by(self, installer: Installer, root: &NodeRoot) -> Self {
         let mut settings =
             Self { installer: Some(installer), root: root.clone(), mounts: Vec::new(), ..self };
         let ca = settings.path(Flag::TrustedCaFile).ok().flatten();
@@ -158,7 +158,7 @@ impl Settings {
     }
 
     /// Returns the form in which a setting is written, if it is set.
-    pub(crate) fn source(&self, flag: Flag) -> Option<Source> {
+    pub(crate) fn source(&self, flag: Flag) -> Option<SettingForm> {
         if self.is_set(flag) { self.sources.get(&flag).copied() } else { None }
     }
 
@@ -181,7 +181,7 @@ impl Settings {
     /// Returns a value that is set and known. It must not be one that holds URLs.
     pub(crate) fn text(&self, flag: Flag) -> Option<&str> {
         debug_assert!(
-            flag.kind() != Kind::Urls && flag != Flag::InitialCluster,
+            flag.kind() != FlagKind::Urls && flag != Flag::InitialCluster,
             "--{flag} holds URLs"
         );
         self.raw(flag)

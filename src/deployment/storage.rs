@@ -3,7 +3,7 @@
 use std::path::Path;
 
 use crate::base::container::manifest::VolumeMount;
-use crate::base::container::{Container, Pod, Volume, Workload};
+use crate::base::container::{Container, ContainerVolume, Pod, Workload};
 
 /// The labels of programs that replace a stopped container with a new one.
 const ORCHESTRATOR_LABELS: [&str; 2] = ["com.docker.swarm.task.id", "io.kubernetes.pod.name"];
@@ -12,7 +12,7 @@ const SUPERVISOR_LABELS: [&str; 2] = ["PODMAN_SYSTEMD_UNIT", "io.podman.compose.
 
 /// What a member's data survives.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
-pub(crate) enum Storage {
+pub(crate) enum DataPersistence {
     #[default]
     Lasting,
     /// A restart erases it. The text names the kind of storage.
@@ -21,7 +21,7 @@ pub(crate) enum Storage {
     Unknown,
 }
 
-impl Storage {
+impl DataPersistence {
     /// `data` is the data directory as etcd sees it, if that is known.
     pub(crate) fn of(workload: &Workload, data: Option<&Path>) -> Self {
         match workload {
@@ -30,12 +30,16 @@ impl Storage {
         }
     }
 
-    pub(crate) fn of_container(found: &Container, volumes: &[Volume], data: Option<&Path>) -> Self {
+    pub(crate) fn of_container(
+        found: &Container,
+        volumes: &[ContainerVolume],
+        data: Option<&Path>,
+    ) -> Self {
         let is_supervised = is_supervised(found);
         let is_removed_at_stop = has_label(found, &ORCHESTRATOR_LABELS)
             || is_supervised && found.inspect.host_config.auto_remove;
         let Some(data) = data else { return Self::Unknown };
-        if let Some(volume) = Volume::holding(volumes, data) {
+        if let Some(volume) = ContainerVolume::holding(volumes, data) {
             if volume.is_volatile {
                 return Self::Volatile("a tmpfs");
             }
@@ -91,7 +95,7 @@ pub(crate) fn mounts(pod: &Pod) -> &[VolumeMount] {
 }
 
 /// Returns whether the engine chose the name of a container's volume.
-fn is_unnamed(container: &Container, volume: &Volume) -> bool {
+fn is_unnamed(container: &Container, volume: &ContainerVolume) -> bool {
     container.inspect.mounts.iter().any(|mount| {
         mount.destination.as_deref() == volume.destination.to_str()
             && mount.name.as_deref().is_some_and(is_anonymous)

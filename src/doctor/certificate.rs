@@ -6,7 +6,7 @@ use std::fmt;
 
 use crate::base::calendar::utc_minute;
 use crate::base::text::count;
-use crate::base::tls::{Chain, Distrust, Roots, Usage};
+use crate::base::tls::{CertificateChain, CertificateUsage, ChainDistrust, Roots};
 use crate::deployment::server_config::Flag;
 
 const DAY: i64 = 86_400;
@@ -15,7 +15,7 @@ const WARNING_PERIOD: i64 = 30 * DAY;
 /// What a certificate's role demands. The default demands only valid dates.
 #[derive(Debug, Clone, Copy, Default)]
 pub(super) struct Requirements<'a> {
-    pub(super) usages: &'a [Usage],
+    pub(super) usages: &'a [CertificateUsage],
     /// The hosts at which the holder is dialed. The certificate must name at least one.
     pub(super) hosts: &'a [String],
     /// The CAs of the other side, if they are known. They apply to the first of `usages`.
@@ -62,7 +62,7 @@ pub(super) enum Defect {
         wanted: Vec<String>,
         has: Vec<String>,
     },
-    MissingUsage(Usage),
+    MissingUsage(CertificateUsage),
     UnknownAuthority,
     /// It has none of the names in a flag such as `--peer-cert-allowed-cn`.
     NotAllowed {
@@ -116,7 +116,11 @@ impl fmt::Display for Defect {
 }
 
 /// Returns every defect of `chain` at the Unix time `now`.
-pub(super) fn defects(chain: &Chain, required: Requirements<'_>, now: i64) -> Vec<Defect> {
+pub(super) fn defects(
+    chain: &CertificateChain,
+    required: Requirements<'_>,
+    now: i64,
+) -> Vec<Defect> {
     let leaf = &chain.leaf;
     let mut defects = Vec::from_iter(Expiry::if_due(leaf.not_after, now).map(Defect::Expiry));
     if leaf.not_before > now {
@@ -134,7 +138,11 @@ pub(super) fn defects(chain: &Chain, required: Requirements<'_>, now: i64) -> Ve
     defects
 }
 
-fn authority_defect(chain: &Chain, required: Requirements<'_>, now: i64) -> Option<Defect> {
+fn authority_defect(
+    chain: &CertificateChain,
+    required: Requirements<'_>,
+    now: i64,
+) -> Option<Defect> {
     let Some((roots, usage)) = required.roots.zip(required.usages.first()) else {
         return Expiry::if_due(chain.intermediate_expiry()?, now).map(Defect::AuthorityExpiry);
     };
@@ -142,8 +150,8 @@ fn authority_defect(chain: &Chain, required: Requirements<'_>, now: i64) -> Opti
     let soon = (now + WARNING_PERIOD).min(chain.leaf.not_after - 1);
     let distrust = [now, soon].iter().find_map(|time| chain.verify(roots, *usage, *time).err())?;
     Some(match distrust {
-        Distrust::UnknownAuthority => Defect::UnknownAuthority,
-        Distrust::Expired(at) => Defect::AuthorityExpiry(Expiry { at, now }),
-        Distrust::Other(problem) => Defect::Other(problem),
+        ChainDistrust::UnknownAuthority => Defect::UnknownAuthority,
+        ChainDistrust::Expired(at) => Defect::AuthorityExpiry(Expiry { at, now }),
+        ChainDistrust::Other(problem) => Defect::Other(problem),
     })
 }

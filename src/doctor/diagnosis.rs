@@ -7,7 +7,7 @@ use serde::{Serialize, Serializer};
 
 use super::node::NodeReport;
 use super::repair::Procedure;
-use super::{Finding, Start};
+use super::{DoctorFinding, StartForecast};
 use crate::base::release::EtcdVersion;
 
 /// The result of `doctor`. Its serialized form is the `-w json` output.
@@ -18,10 +18,10 @@ pub(crate) struct Diagnosis {
     /// The verdict of `verify`, or `empty`.
     pub(crate) verdict: &'static str,
     pub(crate) etcd_version: EtcdVersion,
-    pub(crate) start: Start,
+    pub(crate) start: StartForecast,
     /// The damage and the version conflicts. Those that prevent a start come first.
     #[serde(flatten, serialize_with = "as_two_lists")]
-    pub(crate) causes: Vec<Finding>,
+    pub(crate) causes: Vec<DoctorFinding>,
     pub(crate) risk: String,
     pub(crate) size_bytes: u64,
     pub(crate) free_bytes: u64,
@@ -51,7 +51,7 @@ impl Diagnosis {
             path: path.display().to_string(),
             verdict: "empty",
             etcd_version: version.unwrap_or(EtcdVersion::ASSUMED),
-            start: Start::Unknown,
+            start: StartForecast::Unknown,
             causes: Vec::new(),
             risk: "None in this directory.".to_owned(),
             size_bytes: 0,
@@ -70,7 +70,7 @@ impl Diagnosis {
 }
 
 /// The JSON has the messages in `causes`, and their identifiers in `causeIds`.
-fn as_two_lists<S: Serializer>(causes: &[Finding], serializer: S) -> Result<S::Ok, S::Error> {
+fn as_two_lists<S: Serializer>(causes: &[DoctorFinding], serializer: S) -> Result<S::Ok, S::Error> {
     let mut map = serializer.serialize_map(None)?;
     map.serialize_entry("causes", &Vec::from_iter(causes.iter().map(|it| &it.message)))?;
     map.serialize_entry("causeIds", &Vec::from_iter(causes.iter().map(|it| it.cause)))?;

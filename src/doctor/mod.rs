@@ -7,7 +7,7 @@
 //! | [`node`] | Adds a member's settings, certificates, host and log to that judgment |
 //! | [`repair`] | Writes the steps that both doctors print |
 //!
-//! None of them changes anything. Every cause is a [`Finding`], and every repair is a
+//! None of them changes anything. Every cause is a [`DoctorFinding`], and every repair is a
 //! [`repair::Procedure`]. The other modules hold the rules that several checks use, and do no I/O.
 
 mod agreement;
@@ -24,4 +24,4 @@ pub(crate) mod repair;
 pub(crate) mod upgrade;
 
 pub(crate) use diagnosis::Diagnosis;
-pub(crate) use finding::{Finding, Severity, Start};
+pub(crate) use finding::{DoctorFinding, DoctorSeverity, StartForecast};

@@ -2,7 +2,7 @@
 
 use crate::base::release::patches::UPGRADE_MINIMUMS;
 use crate::base::release::{EtcdVersion, UPGRADE_TARGETS, Version, skipped_minor};
-use crate::deployment::CommandLine;
+use crate::deployment::EtcdCommandLine;
 use crate::deployment::server_config::{Flag, legacy};
 
 /// Why the v2 API stops an upgrade to 3.6 or later.
@@ -47,7 +47,7 @@ pub(super) struct Flags {
     pub(super) has_config_file: bool,
 }
 
-pub(super) fn find_flags(line: &CommandLine, target: EtcdVersion) -> Flags {
+pub(super) fn find_flags(line: &EtcdCommandLine, target: EtcdVersion) -> Flags {
     // No release had a flag with one of these characters.
     let flags = line.flags().filter(|(name, _)| !name.contains(['_', '.']));
     let removed = flags.filter_map(|(name, value)| legacy::removed_by(target.minor(), name, value));
@@ -63,7 +63,7 @@ mod tests {
 
     #[test]
     fn value_of_another_flag_is_not_a_flag() {
-        let line = CommandLine::parse(&["--name".to_owned(), "--enable-v2".to_owned()]);
+        let line = EtcdCommandLine::parse(&["--name".to_owned(), "--enable-v2".to_owned()]);
         assert_eq!(find_flags(&line, EtcdVersion::new(3, 6)), Flags::default());
     }
 
@@ -73,7 +73,7 @@ mod tests {
                     --logger zap --proxy-failure-wait=5 --experimental-initial-corrupt-check \
                     --discovery=https://secret --discovery-srv x --proxy-p@ss";
         let args: Vec<_> = line.split(' ').map(str::to_owned).collect();
-        let line = CommandLine::parse(&args);
+        let line = EtcdCommandLine::parse(&args);
         let removed = |target| find_flags(&line, parse_target(target).unwrap()).removed.join(" ");
         let by_3_6 = "--enable-v2 --v2-deprecation=not-yet --proxy-failure-wait";
         assert_eq!(removed("3.5"), "");

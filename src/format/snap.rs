@@ -48,7 +48,7 @@ use crate::pb::wire::{BYTES, Bad, Wire, conf_state, low_32};
 
 pub(crate) use store::Node;
 pub use store::{Attributes, Key, Member, Store};
-pub(crate) use v2::{Membership, generate, update_membership};
+pub(crate) use v2::{V2Membership, generate, update_membership};
 pub(crate) use write::{choose, encode, purge, release_databases, remove_leftovers, save};
 
 /// The reason that a `.snap` file cannot be used.
@@ -354,7 +354,7 @@ impl<'a> Raft<'a> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::base::disk::Memory;
+    use crate::base::disk::MemoryImage;
 
     fn field(number: u8, bytes: &[u8]) -> Vec<u8> {
         let length = u8::try_from(bytes.len()).unwrap();
@@ -363,7 +363,7 @@ mod tests {
     }
 
     fn read(content: Vec<u8>) -> Result<Snap, Error> {
-        Snap::from_image(&Memory { name: "1.snap".into(), content })
+        Snap::from_image(&MemoryImage { name: "1.snap".into(), content })
     }
 
     fn sealed(raft: &[u8]) -> Vec<u8> {

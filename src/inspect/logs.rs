@@ -56,14 +56,14 @@ pub use crate::format::wal::{
 pub use blocks::each_entry;
 pub(crate) use blocks::{try_each_entry, workers};
 pub(crate) use end::{EndProblem, LostEnd, MemberFiles, is_truncated};
-pub(crate) use entries::{After, Entries, LogError, Rules, Step};
+pub(crate) use entries::{After, EntriesError, OpeningStep, ReadRules, WalEntries};
 pub(crate) use frames::{CrcCheck, FrameEvent, Remainder, StoredFrame};
 pub(crate) use pin::{has_writer, pin};
-pub(crate) use source::Source;
+pub(crate) use source::WalLocation;
 pub(crate) use superseded::Superseded;
 pub use touches::KeyFilter;
 pub(crate) use touches::{each_put, find_put_after};
-pub(crate) use verdict::{Health, Verdict};
+pub(crate) use verdict::{WalHealth, WalVerdict};
 
 /// A `.snap` file that could not be read.
 #[derive(Debug)]

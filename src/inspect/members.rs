@@ -21,7 +21,7 @@ use crate::format::data_dir::DataDir;
 use crate::format::schema::{self, Bucket, LoggedChange, Membership as _, Roster, Row};
 use crate::format::snap::{self, Attributes, FileKind, Snap};
 use crate::format::wal::{
-    self, Access, Break, ConfChangeType, Entry, EntryKind, Listing, Metadata, Payload,
+    self, Access, Break, ConfChangeType, Entry, EntryKind, EntryPayload, Listing, Metadata,
     ReadAllError, SnapshotRecord, Start, Wal, first_metadata, read_across, read_all,
     valid_snapshots,
 };
@@ -503,19 +503,19 @@ fn published(entry: &Entry<'_>) -> Option<(u64, String, Vec<String>)> {
     if entry.plain_put().is_some() {
         return None;
     }
-    match Payload::decode(entry).ok()? {
-        Payload::V3(request) => {
+    match EntryPayload::decode(entry).ok()? {
+        EntryPayload::V3(request) => {
             let request = request.cluster_member_attr_set?;
             let attributes = request.member_attributes.unwrap_or_default();
             Some((request.member_id, attributes.name, attributes.client_urls))
         }
         // etcd 3.5 and older publish to the v2 store.
-        Payload::V2(request) => {
+        EntryPayload::V2(request) => {
             let id = Attributes::member_at(request.path())?;
             let Attributes { name, client_urls } = serde_json::from_str(request.val()).ok()?;
             Some((id, name, client_urls))
         }
-        Payload::Empty | Payload::ConfChange => None,
+        EntryPayload::Empty | EntryPayload::ConfChange => None,
     }
 }
 

@@ -15,7 +15,7 @@ use std::time::Duration;
 
 use super::lock::{Access, LockError, lock_database};
 use crate::base::disk::{self, Handle, Lock, Open, Storage, parent_of, with_suffix};
-use crate::format::bolt::{self, Bulk, Reader};
+use crate::format::bolt::{self, BulkBuilder, Reader};
 use crate::format::data_dir::DataDir;
 
 /// A defragmentation failed. The database is unchanged, except after [`DefragError::Unsynced`].
@@ -125,7 +125,7 @@ fn replace_with_copy(
 ) -> Result<DatabaseSize, DefragError> {
     // Set the mode and owner first, so that the syncs below make them durable too.
     copy_mode_and_owner(path, copy)?;
-    let mut bulk = Bulk::new(Arc::clone(file), reader.page_size());
+    let mut bulk = BulkBuilder::new(Arc::clone(file), reader.page_size());
     bulk.copy(reader.tx())?;
     // The copy's transaction IDs continue from those of the old file.
     let meta = bulk.finish_as_database(reader.tx().meta().txid)?;

@@ -20,7 +20,7 @@ use crate::base::release::MIGRATABLE;
 use crate::format::bolt::{self, Db, Options, Reader, Tx};
 use crate::format::data_dir::DataDir;
 use crate::format::schema::{Bucket, Meta, StorageVersion, Undecodable, Version, keys};
-use crate::format::wal::{self, Entry, Payload, PayloadError, Start};
+use crate::format::wal::{self, Entry, EntryPayload, PayloadError, Start};
 use crate::pb::etcdserverpb::InternalRaftRequest;
 
 const NEWEST_VERSION: (i64, i64) = (3, MIGRATABLE.newest);
@@ -320,14 +320,16 @@ impl WalRequirements {
     }
 
     fn entry(&mut self, entry: &Entry<'_>) {
-        let request = match Payload::decode(entry) {
-            Ok(Payload::V3(request)) => request,
-            Ok(Payload::Empty | Payload::ConfChange) | Err(PayloadError::Kind(_)) => return,
-            Ok(Payload::V2(request)) if request.path.is_some() => {
+        let request = match EntryPayload::decode(entry) {
+            Ok(EntryPayload::V3(request)) => request,
+            Ok(EntryPayload::Empty | EntryPayload::ConfChange) | Err(PayloadError::Kind(_)) => {
+                return;
+            }
+            Ok(EntryPayload::V2(request)) if request.path.is_some() => {
                 self.v2_request.get_or_insert(entry.index);
                 return;
             }
-            Ok(Payload::V2(_)) | Err(PayloadError::Decode(_)) => {
+            Ok(EntryPayload::V2(_)) | Err(PayloadError::Decode(_)) => {
                 self.invalid_request.get_or_insert(entry.index);
                 return;
             }

@@ -50,7 +50,7 @@ mod migrate;
 mod peer_url;
 mod restore;
 
-pub(crate) use crate::base::disk::{AtomicFile, Owner, is_at, parent_of, unused_path};
+pub(crate) use crate::base::disk::{AtomicFile, FileOwner, is_at, parent_of, unused_path};
 pub use crate::base::disk::{Error as DiskError, OnDisk, Storage};
 pub use crate::format::schema::Version;
 pub use crate::pb::write::Release;

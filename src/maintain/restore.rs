@@ -29,7 +29,7 @@ use crate::format::bolt::check::UsedPages;
 use crate::format::bolt::{self, Db};
 use crate::format::mvcc::{BadRowKey, Revision, RowKey};
 use crate::format::schema::{Bucket, Member, keys};
-use crate::format::snap::{self, Membership, SnapName};
+use crate::format::snap::{self, SnapName, V2Membership};
 use crate::format::wal::{
     self, ConfChange, ConfChangeType, Entry, EntryKind, Metadata, Preallocation, SnapshotRecord,
 };
@@ -38,14 +38,14 @@ use crate::pb::write::Release;
 
 use super::cluster::{ClusterError, InitialCluster, cluster_id};
 
-use copy::{SnapshotFile, Source};
+use copy::{CopySource, SnapshotFile};
 pub(crate) use in_place::{
     InPlaceError, expect_stopped, restore_in_place, settle_interrupted, unused_old_name,
 };
 pub(crate) use marker::Marker;
 pub(crate) use separate_wal::wal_segments;
 pub use target::Occupant;
-use target::Target;
+use target::RestoreTarget;
 pub(crate) use undo::undo_restore;
 
 /// The source and the target of a restore.
@@ -184,7 +184,7 @@ impl From<bolt::Error> for RestoreError {
 
 /// Checks that the target directories are available. [`restore`] also does this first.
 pub fn check_target(storage: &dyn Storage, plan: &Restore<'_>) -> Result<(), RestoreError> {
-    Target::check(storage, plan).map(drop)
+    RestoreTarget::check(storage, plan).map(drop)
 }
 
 /// Checks that a file ends with a SHA-256, as [`restore`] requires. This does not verify the hash.
@@ -196,16 +196,16 @@ pub(crate) fn expect_hash(storage: &dyn Storage, snapshot: &Path) -> Result<(), 
 ///
 /// On success, all files are durable. On failure, the unfinished files are removed.
 pub fn restore(storage: &Arc<dyn Storage>, plan: &Restore<'_>) -> Result<Restored, RestoreError> {
-    let mut target = Target::check(&**storage, plan)?;
-    let source = Source::open(&**storage, plan.source)?;
+    let mut target = RestoreTarget::check(&**storage, plan)?;
+    let source = CopySource::open(&**storage, plan.source)?;
     build_member(storage, plan, &source, &mut target).inspect_err(|_| target.undo())
 }
 
 fn build_member(
     storage: &Arc<dyn Storage>,
     plan: &Restore<'_>,
-    source: &Source<'_>,
-    target: &mut Target<'_>,
+    source: &CopySource<'_>,
+    target: &mut RestoreTarget<'_>,
 ) -> Result<Restored, RestoreError> {
     let ids = plan.cluster.ids(plan.token)?;
     let members: Vec<Member> = ids
@@ -368,7 +368,7 @@ fn write_wal_and_snap(
             ..snap::Member::default()
         })
         .collect();
-    let membership = Membership { members: &stored, removed: &[], version: None };
+    let membership = V2Membership { members: &stored, removed: &[], version: None };
     let json = snap::generate(&membership, release);
     let name = SnapName { term: 1, index: count };
     let bytes = snap::encode(name, &json, &conf_state, release);

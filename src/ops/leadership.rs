@@ -12,8 +12,8 @@ use crate::client::members::{Topology, header, reason};
 use crate::client::{Client, Error};
 use crate::ops::membership::find_suspects;
 use crate::ops::survey::{
-    Election, Gap, Links, MemberSurvey, Metrics, Probe, Source, Unchecked, alarmed,
-    describe_broken_links,
+    ElectionForecast, EvidenceGap, EvidenceSource, MemberMetrics, MemberProbe, MemberSurvey,
+    PeerLinks, Unchecked, alarmed, describe_broken_links,
 };
 use crate::pb::errors;
 use crate::pb::etcdserverpb::{Member, MemberListRequest, MoveLeaderRequest, StatusResponse};
@@ -154,11 +154,11 @@ async fn successor(
 /// new leader cannot reach would stop serving. `unconfirmed` has the voters that failed the probe, and
 /// may still work with the old leader.
 fn choose_linked(
-    voters: &[(Probe, Result<Metrics, Gap>)],
-    unconfirmed: &[Gap],
+    voters: &[(MemberProbe, Result<MemberMetrics, EvidenceGap>)],
+    unconfirmed: &[EvidenceGap],
 ) -> Result<Successor, String> {
     let pages = voters.iter().filter_map(|(voter, page)| Some((voter.id, page.as_ref().ok()?)));
-    let links = Links::new(pages);
+    let links = PeerLinks::new(pages);
     let mut unverified = None;
     let mut broken = Vec::new();
     for (voter, _) in voters {
@@ -166,19 +166,19 @@ fn choose_linked(
         let mut is_cut_off = false;
         for (other, _) in voters.iter().filter(|(other, _)| other.id != voter.id) {
             match links.election(&[voter.id.min(other.id), voter.id.max(other.id)], 2) {
-                Election::Possible => {}
-                Election::Unknown(_) => {
+                ElectionForecast::Possible => {}
+                ElectionForecast::Unknown(_) => {
                     let ends =
                         voters.iter().filter(|(end, _)| [voter.id, other.id].contains(&end.id));
                     let unread: Vec<_> =
                         ends.filter_map(|(_, page)| page.as_ref().err().cloned()).collect();
                     if unread.is_empty() {
                         let reason = format!("its link to {} is unconfirmed", other.name);
-                        gaps.push(voter.gap(Source::Link, reason));
+                        gaps.push(voter.gap(EvidenceSource::Link, reason));
                     }
                     gaps.extend(unread);
                 }
-                Election::Impossible(pairs) => {
+                ElectionForecast::Impossible(pairs) => {
                     is_cut_off = true;
                     broken.extend(pairs);
                 }

@@ -9,7 +9,7 @@ use std::time::Duration;
 use bytes::Bytes;
 use tokio::time::{Instant, timeout};
 
-use self::destination::Destination;
+use self::destination::MirrorDestination;
 use crate::client::{Cause, Client, Code, Error, Syncer, WatchError, Watcher};
 use crate::pb::errors;
 use crate::pb::etcdserverpb::request_op::Request;
@@ -108,7 +108,7 @@ impl<'a> Mirror<'a> {
         let syncer = Syncer::new(self.source, self.options.prefix, after)
             .await
             .map_err(MirrorError::Read)?;
-        let destination = &mut Destination::new(self.destination, self.note);
+        let destination = &mut MirrorDestination::new(self.destination, self.note);
         if after == 0 {
             self.copy_existing(&syncer, destination).await?;
         }
@@ -133,7 +133,7 @@ impl<'a> Mirror<'a> {
     async fn next(
         &self,
         watcher: &mut Watcher,
-        destination: &mut Destination<'_>,
+        destination: &mut MirrorDestination<'_>,
     ) -> Result<Option<WatchResponse>, MirrorError> {
         if !self.options.retry {
             return Ok(watcher.next().await?);
@@ -157,7 +157,7 @@ impl<'a> Mirror<'a> {
     async fn copy_existing(
         &self,
         syncer: &Syncer,
-        destination: &mut Destination<'_>,
+        destination: &mut MirrorDestination<'_>,
     ) -> Result<(), MirrorError> {
         let mut pages = syncer.base();
         while let Some(page) = pages.next().await.map_err(MirrorError::Read)? {
@@ -202,7 +202,7 @@ impl<'a> Mirror<'a> {
     /// Applies `ops` in order. With `retry`, halves any batch that the destination finds too large.
     async fn apply(
         &self,
-        destination: &mut Destination<'_>,
+        destination: &mut MirrorDestination<'_>,
         ops: Vec<Request>,
     ) -> Result<(), MirrorError> {
         let mut pending = if ops.is_empty() { Vec::new() } else { vec![&ops[..]] };
@@ -235,7 +235,7 @@ impl<'a> Mirror<'a> {
     /// outcome is unknown, because applying a batch twice leaves the same keys and values.
     async fn send_with_retry(
         &self,
-        destination: &mut Destination<'_>,
+        destination: &mut MirrorDestination<'_>,
         ops: &[Request],
     ) -> Result<(), Error> {
         if !self.options.retry {

@@ -11,11 +11,12 @@ use std::time::Duration;
 use futures_util::future::{join, join_all};
 use tokio::time::Instant;
 
-use crate::client::choice::{Candidate, Standing, revision_read};
+use crate::client::choice::{Candidate, EndpointStanding, revision_read};
 use crate::client::members::{header, reason, same_address};
 use crate::client::{Client, Endpoint, Error};
 use crate::ops::survey::{
-    Census, Evidence, Gap, Probe, Source, Unchecked, alarmed, await_current, is_from_only_voter,
+    Census, EvidenceGap, EvidenceSource, MemberEvidence, MemberProbe, Unchecked, alarmed,
+    await_current, is_from_only_voter,
 };
 use crate::pb::etcdserverpb::{MemberListRequest, StatusResponse};
 
@@ -28,7 +29,7 @@ const BALANCER_READS: usize = 8;
 
 /// Why a member is not the best source.
 #[derive(Debug)]
-pub(crate) enum Flaw {
+pub(crate) enum SourceFlaw {
     /// Holds the open question, with its reason and its remedy.
     NotChecked(String),
     /// The endpoint leads to several members, and none of those that answered has a fault.
@@ -39,10 +40,10 @@ pub(crate) enum Flaw {
 
 /// The endpoint to try next.
 #[derive(Debug, Default)]
-pub(crate) struct Choice {
+pub(crate) struct ChosenEndpoint {
     pub(crate) endpoint: String,
     /// If this is set, every other endpoint has a flaw too.
-    pub(crate) flaw: Option<Flaw>,
+    pub(crate) flaw: Option<SourceFlaw>,
     /// The signs of corruption on other members.
     pub(crate) avoided: Vec<String>,
     /// The snapshot has at least this revision.
@@ -53,32 +54,32 @@ pub(crate) struct Choice {
     pub(crate) is_last_resort: bool,
 }
 
-impl Choice {
+impl ChosenEndpoint {
     pub(crate) fn is_doubtful(&self) -> bool {
-        matches!(self.flaw, Some(Flaw::MayBeOutdated(_) | Flaw::MayBeCorrupt(_)))
+        matches!(self.flaw, Some(SourceFlaw::MayBeOutdated(_) | SourceFlaw::MayBeCorrupt(_)))
     }
 
     fn may_be_outdated(&self) -> bool {
-        matches!(self.flaw, Some(Flaw::MayBeOutdated(_)))
+        matches!(self.flaw, Some(SourceFlaw::MayBeOutdated(_)))
     }
 }
 
 /// The members that may send the snapshot.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Scope {
+pub(crate) enum SourceScope {
     Endpoints,
     Cluster,
 }
 
 /// The endpoints that have not been tried.
 #[derive(Debug)]
-pub(crate) struct Sources {
+pub(crate) struct SnapshotSources {
     client: Client,
     candidates: Vec<Candidate>,
     /// The ID and the revision of each member that had a leader, from before any read.
     revisions: Vec<(u64, i64)>,
     /// Why the other endpoints have reported no revision.
-    gaps: Vec<Gap>,
+    gaps: Vec<EvidenceGap>,
     /// The members that have answered at the endpoints.
     member_ids: Vec<u64>,
     /// The endpoints that come from the member list.
@@ -89,7 +90,7 @@ pub(crate) struct Sources {
 
 #[derive(Default)]
 struct Assessment {
-    flaw: Option<Flaw>,
+    flaw: Option<SourceFlaw>,
     /// The evidence of corruption points to this member, and not only to its cluster.
     is_suspect: bool,
     has_alarm: bool,
@@ -97,7 +98,7 @@ struct Assessment {
     is_behind: Option<bool>,
 }
 
-impl Sources {
+impl SnapshotSources {
     /// Fails if no endpoint responds.
     pub(crate) async fn find(client: &Client) -> Result<Self, Error> {
         let deadline = client.limit();
@@ -110,13 +111,19 @@ impl Sources {
             let Candidate { endpoint, view, .. } = candidate;
             match why_no_revision(candidate) {
                 Some(reason) => {
-                    gaps.push(Gap { member: endpoint.clone(), source: Source::Status, reason });
+                    gaps.push(EvidenceGap {
+                        member: endpoint.clone(),
+                        source: EvidenceSource::Status,
+                        reason,
+                    });
                 }
                 None => revisions.push((view.member_id, view.revision)),
             }
         }
         // A member that never responded would block the command, and its cluster is unknown.
-        candidates.retain(|it| !matches!(it.standing, Standing::Silent | Standing::Unreachable(_)));
+        candidates.retain(|it| {
+            !matches!(it.standing, EndpointStanding::Silent | EndpointStanding::Unreachable(_))
+        });
         let member_ids = candidates.iter().map(|it| it.view.member_id).collect();
         Ok(Self {
             client: client.clone(),
@@ -129,18 +136,18 @@ impl Sources {
         })
     }
 
-    /// Like [`Sources::take_best`], but compares a doubtful endpoint with the other voters.
-    pub(crate) async fn take_checked(&mut self, scope: Scope) -> Option<Choice> {
+    /// Like [`SnapshotSources::take_best`], but compares a doubtful endpoint with the other voters.
+    pub(crate) async fn take_checked(&mut self, scope: SourceScope) -> Option<ChosenEndpoint> {
         let mut choice = self.take_best().await?;
         if !choice.is_doubtful() {
             return Some(choice);
         }
         if choice.may_be_outdated() && self.is_only_voter(&choice.endpoint).await {
-            return Some(Choice { flaw: None, ..choice });
+            return Some(ChosenEndpoint { flaw: None, ..choice });
         }
         let deadline = self.deadline.take();
         let census = Census::take(&self.client).await;
-        if scope == Scope::Cluster
+        if scope == SourceScope::Cluster
             && let Some(wider) = self.widen(&census).await
         {
             *self = Self { deadline: None, ..wider };
@@ -191,14 +198,14 @@ impl Sources {
     }
 
     /// Removes the best endpoint, and returns it. In a healthy cluster, this usually asks only that one.
-    pub(crate) async fn take_best(&mut self) -> Option<Choice> {
+    pub(crate) async fn take_best(&mut self) -> Option<ChosenEndpoint> {
         let mut assessments = self.assess_candidates().await;
         let best = (0..assessments.len()).min_by_key(|at| assessments[*at].rank())?;
         let Assessment { flaw, has_alarm, .. } = assessments.remove(best);
         let mut avoided = Vec::new();
         for other in assessments {
             if other.is_suspect
-                && let Some(Flaw::MayBeCorrupt(sign)) = other.flaw
+                && let Some(SourceFlaw::MayBeCorrupt(sign)) = other.flaw
             {
                 avoided.push(sign);
             }
@@ -208,7 +215,7 @@ impl Sources {
         }
         let Candidate { endpoint, view, .. } = self.candidates.remove(best);
         let is_substitute = self.added.contains(&endpoint);
-        Some(Choice {
+        Some(ChosenEndpoint {
             endpoint,
             flaw,
             avoided,
@@ -244,7 +251,7 @@ impl Sources {
         if candidate.view.is_proxy {
             let proxy = format!("{endpoint} is a gRPC proxy, so the data may come from any member");
             return flawed(Some(match candidate.doubt() {
-                Some(doubt) => Flaw::MayBeOutdated(doubt),
+                Some(doubt) => SourceFlaw::MayBeOutdated(doubt),
                 None => self.assess_balancer(endpoint, proxy).await,
             }));
         }
@@ -252,25 +259,25 @@ impl Sources {
             if may_be_current(candidate) { PROBE_TIMEOUT } else { DOUBTFUL_PROBE_TIMEOUT };
         let client = self.client.within(timeout);
         let Some(id) = identify(&client, candidate).await else {
-            return flawed(candidate.doubt().map(Flaw::MayBeOutdated));
+            return flawed(candidate.doubt().map(SourceFlaw::MayBeOutdated));
         };
-        let probe = Probe::new(&client, id, endpoint, endpoint);
+        let probe = MemberProbe::new(&client, id, endpoint, endpoint);
         let (status, confirmed) = join(probe.exclusive_status(), confirm(&probe, candidate)).await;
         let (revision, outdated) = match confirmed {
             Ok(revision) => (revision, None),
-            Err(doubt) => (None, Some(Flaw::MayBeOutdated(doubt))),
+            Err(doubt) => (None, Some(SourceFlaw::MayBeOutdated(doubt))),
         };
         let status = match status {
-            Evidence::Found(status) => status,
-            Evidence::Missing(gap) if gap.source == Source::Address => {
+            MemberEvidence::Found(status) => status,
+            MemberEvidence::Missing(gap) if gap.source == EvidenceSource::Address => {
                 let text =
                     format!("{endpoint} is a load balancer, so the data may come from any member");
                 return flawed(Some(self.assess_balancer(endpoint, text).await));
             }
-            Evidence::Missing(gap) => {
+            MemberEvidence::Missing(gap) => {
                 let mut unchecked = Unchecked::default();
                 unchecked.add("whether the member has a CORRUPT alarm", [gap]);
-                return flawed(outdated.or(unchecked.describe().map(Flaw::NotChecked)));
+                return flawed(outdated.or(unchecked.describe().map(SourceFlaw::NotChecked)));
             }
         };
         self.assess_data(endpoint, id, &status, revision, outdated)
@@ -285,12 +292,12 @@ impl Sources {
         id: u64,
         status: &StatusResponse,
         revision: Option<i64>,
-        outdated: Option<Flaw>,
+        outdated: Option<SourceFlaw>,
     ) -> Assessment {
         let alarmed = corrupt_alarms(status);
         let has_alarm = !alarmed.is_empty();
         let corrupt = |sign| Assessment {
-            flaw: Some(Flaw::MayBeCorrupt(sign)),
+            flaw: Some(SourceFlaw::MayBeCorrupt(sign)),
             has_alarm,
             ..Assessment::default()
         };
@@ -328,28 +335,28 @@ impl Sources {
     }
 
     /// Samples the members behind a load balancer or a proxy. `text` says which of these it is.
-    async fn assess_balancer(&self, endpoint: &str, text: String) -> Flaw {
+    async fn assess_balancer(&self, endpoint: &str, text: String) -> SourceFlaw {
         let port = self.client.at(endpoint).within(PROBE_TIMEOUT);
         // The client would repeat a read that a member without a leader rejects.
         let patient = port.require_leader(false);
         let reads = join_all((0..BALANCER_READS).map(|_| patient.range(revision_read())));
         match join(port.status(), reads).await {
             (Ok(status), _) if !corrupt_alarms(&status).is_empty() => {
-                Flaw::MayBeCorrupt(format!("a CORRUPT alarm is active, and {text}"))
+                SourceFlaw::MayBeCorrupt(format!("a CORRUPT alarm is active, and {text}"))
             }
-            (Ok(_), reads) if reads.iter().all(Result::is_ok) => Flaw::AnyMember(text),
-            _ => Flaw::MayBeOutdated(text),
+            (Ok(_), reads) if reads.iter().all(Result::is_ok) => SourceFlaw::AnyMember(text),
+            _ => SourceFlaw::MayBeOutdated(text),
         }
     }
 
     /// Reports that the user listed other endpoints, but that none of them told its revision.
-    fn lacks_comparison(&self, id: u64) -> Option<Flaw> {
+    fn lacks_comparison(&self, id: u64) -> Option<SourceFlaw> {
         if self.gaps.is_empty() || self.revisions.iter().any(|(other, _)| *other != id) {
             return None;
         }
         let mut unchecked = Unchecked::default();
         unchecked.add("whether another member has more revisions", self.gaps.iter().cloned());
-        unchecked.describe().map(Flaw::NotChecked)
+        unchecked.describe().map(SourceFlaw::NotChecked)
     }
 }
 
@@ -358,11 +365,11 @@ impl Assessment {
     fn rank(&self) -> u8 {
         match self.flaw {
             None => 0,
-            Some(Flaw::NotChecked(_)) => 1,
-            Some(Flaw::AnyMember(_)) => 2,
-            Some(Flaw::MayBeCorrupt(_)) if !self.is_suspect => 3,
-            Some(Flaw::MayBeOutdated(_)) => 4,
-            Some(Flaw::MayBeCorrupt(_)) => 5,
+            Some(SourceFlaw::NotChecked(_)) => 1,
+            Some(SourceFlaw::AnyMember(_)) => 2,
+            Some(SourceFlaw::MayBeCorrupt(_)) if !self.is_suspect => 3,
+            Some(SourceFlaw::MayBeOutdated(_)) => 4,
+            Some(SourceFlaw::MayBeCorrupt(_)) => 5,
         }
     }
 }
@@ -371,7 +378,7 @@ impl Assessment {
 fn require_response(candidates: &[Candidate]) -> Result<(), Error> {
     let mut errors = Vec::new();
     for candidate in candidates {
-        let Standing::Unreachable(error) = &candidate.standing else { return Ok(()) };
+        let EndpointStanding::Unreachable(error) = &candidate.standing else { return Ok(()) };
         errors.push(error);
     }
     match errors[..] {
@@ -382,10 +389,10 @@ fn require_response(candidates: &[Candidate]) -> Result<(), Error> {
 
 /// Returns why an endpoint has reported no revision that can be compared, if it has not.
 fn why_no_revision(Candidate { standing, view, .. }: &Candidate) -> Option<String> {
-    if let Standing::Unreachable(error) = standing {
+    if let EndpointStanding::Unreachable(error) = standing {
         return Some(reason(error));
     }
-    if matches!(standing, Standing::Silent) {
+    if matches!(standing, EndpointStanding::Silent) {
         return Some("it did not respond in time".to_owned());
     }
     // It may be left over from before a restore.
@@ -405,7 +412,7 @@ fn corrupt_alarms(status: &StatusResponse) -> BTreeSet<u64> {
 
 /// Returns whether another voter has no CORRUPT alarm of its own. If `choice` may be outdated, that
 /// voter must also have a later revision.
-fn has_better_voter(census: &Census, choice: &Choice) -> bool {
+fn has_better_voter(census: &Census, choice: &ChosenEndpoint) -> bool {
     census.voters.iter().any(|(endpoint, status)| {
         let is_corrupt = corrupt_alarms(status).contains(&header(status).member_id);
         if is_corrupt || same_address(endpoint, &choice.endpoint) {
@@ -435,7 +442,7 @@ fn weigh_revisions(all: &mut [Assessment], candidates: &[Candidate]) {
             Some(false) => {
                 let sign =
                     format!("{endpoint} has more revisions than a member that has caught up");
-                member.flaw = Some(Flaw::MayBeCorrupt(sign));
+                member.flaw = Some(SourceFlaw::MayBeCorrupt(sign));
                 member.is_suspect = behind > ahead;
             }
             None => {}
@@ -445,7 +452,7 @@ fn weigh_revisions(all: &mut [Assessment], candidates: &[Candidate]) {
 
 /// The choice does not wait long for a second read, so an unchecked member may be current too.
 fn may_be_current(candidate: &Candidate) -> bool {
-    matches!(candidate.standing, Standing::Current | Standing::Unchecked)
+    matches!(candidate.standing, EndpointStanding::Current | EndpointStanding::Unchecked)
 }
 
 /// Returns the member's ID. `None` if it reports none, as a server that is no raft member.
@@ -466,15 +473,15 @@ async fn identify(client: &Client, candidate: &Candidate) -> Option<u64> {
 }
 
 /// Returns the revision of a current member, or why its data may be outdated.
-async fn confirm(probe: &Probe, candidate: &Candidate) -> Result<Option<i64>, String> {
+async fn confirm(probe: &MemberProbe, candidate: &Candidate) -> Result<Option<i64>, String> {
     if !may_be_current(candidate)
         && let Some(doubt) = candidate.doubt()
     {
         return Err(doubt);
     }
     match probe.read().await {
-        Evidence::Found(read) => Ok(read.revision),
-        Evidence::Missing(gap) => {
+        MemberEvidence::Found(read) => Ok(read.revision),
+        MemberEvidence::Missing(gap) => {
             Err(format!("{} cannot confirm its data with a leader ({})", gap.member, gap.reason))
         }
     }

@@ -12,13 +12,13 @@ const RETRY_PAUSE: Duration = Duration::from_millis(200);
 const POLL_INTERVAL: Duration = Duration::from_secs(2);
 
 #[derive(Debug, Clone, Copy)]
-pub(crate) enum Condition<'a> {
+pub(crate) enum WaitCondition<'a> {
     Exists,
     Equals(&'a [u8]),
     Absent,
 }
 
-impl Condition<'_> {
+impl WaitCondition<'_> {
     fn holds(self, pair: Option<&KeyValue>) -> bool {
         match self {
             Self::Exists => pair.is_some(),
@@ -34,7 +34,7 @@ impl Condition<'_> {
 pub(crate) async fn wait_for(
     client: &Client,
     key: &[u8],
-    condition: Condition<'_>,
+    condition: WaitCondition<'_>,
     mut state: RangeResponse,
 ) -> Result<RangeResponse, WatchError> {
     while !condition.holds(state.kvs.first()) {
@@ -42,7 +42,7 @@ pub(crate) async fn wait_for(
         let followed = tokio::select! {
             biased;
             followed = follow(client, key, condition, after) => followed,
-            state = poll_for_deletion(client, key), if matches!(condition, Condition::Absent) => Ok(state),
+            state = poll_for_deletion(client, key), if matches!(condition, WaitCondition::Absent) => Ok(state),
         };
         let next = match followed {
             Err(error) if error.needs_new_read() => {
@@ -63,7 +63,7 @@ pub(crate) async fn wait_for(
 async fn follow(
     client: &Client,
     key: &[u8],
-    condition: Condition<'_>,
+    condition: WaitCondition<'_>,
     after: i64,
 ) -> Result<RangeResponse, WatchError> {
     let request = WatchCreateRequest { start_revision: after + 1, ..WatchCreateRequest::new(key) };

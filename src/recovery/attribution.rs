@@ -8,22 +8,22 @@
 use std::collections::BTreeMap;
 
 use super::RequestKind;
-use super::sources::Sources;
+use super::sources::CombinedSources;
 use crate::pb::etcdserverpb::RequestHeader;
 use crate::store::auth::ROOT;
 
 /// What the WAL proves about the request behind a change.
 #[derive(Debug)]
-pub(crate) struct Attribution {
+pub(crate) struct RequestAttribution {
     pub(crate) index: u64,
     pub(crate) request: RequestKind,
     pub(crate) user: Result<String, Unattributed>,
-    pub(crate) member: Result<Receiver, Unattributed>,
+    pub(crate) member: Result<ReceivingMember, Unattributed>,
 }
 
 /// The member that received a request from its client.
 #[derive(Debug, Clone)]
-pub(crate) struct Receiver {
+pub(crate) struct ReceivingMember {
     pub(crate) id: u64,
     /// Empty if the database does not have it, as for a removed member.
     pub(crate) name: String,
@@ -53,14 +53,14 @@ pub(crate) enum Unattributed {
 }
 
 /// The current and former members by the low 16 bits of their ID. `None` if several share them.
-pub(super) struct Receivers(BTreeMap<u16, Option<Receiver>>);
+pub(super) struct Receivers(BTreeMap<u16, Option<ReceivingMember>>);
 
 impl Receivers {
-    pub(super) fn of(sources: &Sources<'_>) -> Self {
+    pub(super) fn of(sources: &CombinedSources<'_>) -> Self {
         let name_of = |id| Some(sources.buckets.members().find(|member| member.id == id)?.name);
         let mut receivers = BTreeMap::new();
         for &id in &sources.members {
-            let receiver = Receiver { id, name: name_of(id).unwrap_or_default() };
+            let receiver = ReceivingMember { id, name: name_of(id).unwrap_or_default() };
             receivers.entry(id as u16).and_modify(|known| *known = None).or_insert(Some(receiver));
         }
         Self(receivers)
@@ -72,7 +72,7 @@ impl Receivers {
         header: Option<RequestHeader>,
         index: u64,
         request: RequestKind,
-    ) -> Attribution {
+    ) -> RequestAttribution {
         // etcd puts the low 16 bits of the member's ID at the top of each request ID.
         let member = header.as_ref().and_then(|header| self.0.get(&((header.id >> 48) as u16)));
         let member = member.cloned().flatten().ok_or(Unattributed::NoSingleMember);
@@ -82,6 +82,6 @@ impl Receivers {
             (_, "") => Err(Unattributed::NoUser),
             _ => Ok(name),
         };
-        Attribution { index, request, user, member }
+        RequestAttribution { index, request, user, member }
     }
 }

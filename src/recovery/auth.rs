@@ -8,8 +8,8 @@ use super::database::read_buckets;
 use super::log::Tail;
 use super::salvage::{ensure_root, infer_auth_flag, salvage_with};
 use super::scratch::replay_without_keys;
-use super::{Error, Input, SalvageOptions, SalvageReport};
-use crate::base::password::{self, Flaw, Origin};
+use super::{Error, RecoveryInput, SalvageOptions, SalvageReport};
+use crate::base::password::{self, PasswordFlaw, PasswordOrigin};
 use crate::format::schema::{Bucket, keys};
 use crate::keys::key_file::seed::Accounts;
 use crate::pb::authpb::{Role, UserAddOptions};
@@ -46,7 +46,7 @@ impl From<AuthListing> for Accounts {
 }
 
 /// Reads the auth configuration, including changes that are only in the WAL.
-pub(crate) fn list(input: Input<'_>) -> Result<AuthListing, Error> {
+pub(crate) fn list(input: RecoveryInput<'_>) -> Result<AuthListing, Error> {
     input.open(|image, mut log| {
         let mut buckets = read_buckets(image);
         let mut partial = false;
@@ -85,12 +85,14 @@ pub(crate) fn list(input: Input<'_>) -> Result<AuthListing, Error> {
 
 /// Writes a snapshot of `input` in which root has a new password. Auth stays enabled or disabled.
 pub(crate) fn reset_root(
-    input: Input<'_>,
+    input: RecoveryInput<'_>,
     out: &Path,
     password: &[u8],
     include_uncommitted: Option<bool>,
 ) -> Result<SalvageReport, Error> {
-    if let Err(Flaw::Empty | Flaw::TooLong) = password::check(password, Origin::Indirect) {
+    if let Err(PasswordFlaw::Empty | PasswordFlaw::TooLong) =
+        password::check(password, PasswordOrigin::Indirect)
+    {
         return Err(Error::PasswordLength);
     }
     let hash = hash_password(password, DEFAULT_BCRYPT_COST)?;

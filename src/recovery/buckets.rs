@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use prost::Message;
 
-use crate::base::release::Support;
+use crate::base::release::VersionSupport;
 use crate::format::mvcc::Revision;
 use crate::format::schema::{self, Bucket, Member, Meta, Row, Version, keys};
 use crate::pb::{authpb, leasepb};
@@ -185,8 +185,8 @@ pub(super) fn is_valid(bucket: Bucket, key: &[u8], value: &[u8]) -> bool {
         }
         Ok(Row::Role(role)) => role.name == key && role.encoded_len() == value.len(),
         Ok(Row::Member(id, member)) => id == member.id,
-        Ok(Row::ClusterVersion(version)) => version.support() != Support::Invalid,
-        Ok(Row::StorageVersion(version)) => version.storage_support() != Support::Invalid,
+        Ok(Row::ClusterVersion(version)) => version.support() != VersionSupport::Invalid,
+        Ok(Row::StorageVersion(version)) => version.storage_support() != VersionSupport::Invalid,
         Ok(Row::ScheduledCompact(mark) | Row::FinishedCompact(mark)) => {
             mark.revision.main < Revision::LAST / 2
         }

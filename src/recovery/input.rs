@@ -4,15 +4,15 @@ use std::path::{Path, PathBuf};
 
 use super::Error;
 use super::database::read_buckets;
-use super::log::Log;
-use crate::base::disk::{self, Image, Memory};
+use super::log::WalIndex;
+use crate::base::disk::{self, Image, MemoryImage};
 use crate::format::data_dir::{DataDir, Kind};
 use crate::format::snap::{self, FileKind};
 use crate::inspect::{Opening, with_steady_image};
 
 /// A data directory, database or snapshot, and how to read it.
 #[derive(Debug, Clone, Copy)]
-pub(crate) struct Input<'a> {
+pub(crate) struct RecoveryInput<'a> {
     pub(crate) path: &'a Path,
     /// The WAL directory, if it is outside the data directory.
     pub(crate) wal_dir: Option<&'a Path>,
@@ -28,12 +28,12 @@ pub(crate) struct SalvageBase {
 }
 
 impl SalvageBase {
-    pub(super) fn input<'a>(&'a self, opening: &'a Opening) -> Input<'a> {
-        Input { path: &self.path, wal_dir: self.wal_dir.as_deref(), opening }
+    pub(super) fn input<'a>(&'a self, opening: &'a Opening) -> RecoveryInput<'a> {
+        RecoveryInput { path: &self.path, wal_dir: self.wal_dir.as_deref(), opening }
     }
 }
 
-impl Input<'_> {
+impl RecoveryInput<'_> {
     /// Returns the data directory, or `None` if the input is a file.
     pub(crate) fn directory(&self) -> Result<Option<DataDir>, Error> {
         Ok(match Kind::with_database(self.path)? {
@@ -57,13 +57,13 @@ impl Input<'_> {
     /// running server is never behind the database.
     pub(crate) fn open<T>(
         &self,
-        read: impl FnOnce(&dyn Image, Option<Log>) -> Result<T, Error>,
+        read: impl FnOnce(&dyn Image, Option<WalIndex>) -> Result<T, Error>,
     ) -> Result<T, Error> {
         let Some(directory) = self.directory()? else {
             return self.with_image(self.path, |image, _| read(image, None));
         };
         self.with_image(&self.newest_database(&directory)?, |image, is_live| {
-            read(image, Some(Log::read(&directory, self.opening.no_mmap, is_live)?))
+            read(image, Some(WalIndex::read(&directory, self.opening.no_mmap, is_live)?))
         })
     }
 
@@ -73,7 +73,7 @@ impl Input<'_> {
         read: impl FnOnce(&dyn Image, bool) -> Result<T, Error>,
     ) -> Result<T, Error> {
         if matches!(file.try_exists(), Ok(false)) {
-            return read(&Memory { name: file.to_owned(), content: Vec::new() }, false);
+            return read(&MemoryImage { name: file.to_owned(), content: Vec::new() }, false);
         }
         with_steady_image(file, self.opening, read)
     }

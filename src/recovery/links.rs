@@ -2,7 +2,7 @@
 
 use super::Error;
 use super::rows::{Row, Status, Table};
-use crate::format::mvcc::KeySet;
+use crate::format::mvcc::KeyLocationSet;
 
 /// Marks a row that no later row of its key replaces.
 pub(super) const NEVER: u32 = u32::MAX;
@@ -15,7 +15,7 @@ pub(super) struct Links {
 }
 
 pub(super) fn link(table: &Table<'_>, rows: &[Row]) -> Result<Links, Error> {
-    let mut latest = KeySet::new(rows.len() as u64);
+    let mut latest = KeyLocationSet::new(rows.len() as u64);
     let mut links = Links { next: vec![NEVER; rows.len()], last_break: 0 };
     for (number, row) in rows.iter().enumerate() {
         table.read(row, |kv| {

@@ -47,7 +47,7 @@ impl Run {
 
 /// An index of the usable entries of a WAL.
 #[derive(Debug)]
-pub(crate) struct Log {
+pub(crate) struct WalIndex {
     wal: Wal,
     /// The `.snap` file of the newest committed snapshot record.
     snap: Option<Snap>,
@@ -84,7 +84,7 @@ pub(crate) struct Summary {
     foreign_segment: Option<usize>,
 }
 
-impl Log {
+impl WalIndex {
     /// Scans the WAL of a data directory. A missing WAL has no entries and a damaged tail.
     ///
     /// With `is_live`, a server may be appending to the last segment.

@@ -7,14 +7,14 @@
 use std::borrow::Cow;
 
 use super::attribution::Receivers;
-use super::timeline::Replay;
-use super::{Attribution, Error, RequestKind};
+use super::timeline::TimelineReplay;
+use super::{Error, RequestAttribution, RequestKind};
 use crate::format::mvcc::range_order::prefix_end;
 use crate::format::mvcc::{End, KeyRange};
 use crate::inspect::logs::KeyFilter;
-use crate::keys::analysis::{Scope, Selector};
+use crate::keys::analysis::{KeyScope, KeySelector};
 use crate::pb::etcdserverpb::{DeleteRangeRequest, PutRequest};
-use crate::store::Op;
+use crate::store::RequestOperation;
 
 /// A WAL entry and a key that it may have written.
 #[derive(Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -30,13 +30,13 @@ pub(crate) struct RequestedWrite {
     pub(crate) put: Option<PutRequest>,
     /// The request is a transaction that expects the key to be absent.
     pub(crate) is_create: bool,
-    pub(crate) sender: Attribution,
+    pub(crate) sender: RequestAttribution,
 }
 
 pub(crate) struct LoggedRequests<'a> {
-    replay: &'a Replay<'a>,
+    replay: &'a TimelineReplay<'a>,
     receivers: &'a Receivers,
-    selector: &'a Selector,
+    selector: &'a KeySelector,
     /// Sorted by key and index. It includes the requests whose outcome is proven.
     pub(crate) all: Vec<LoggedRequest<'a>>,
 }
@@ -44,10 +44,10 @@ pub(crate) struct LoggedRequests<'a> {
 impl<'a> LoggedRequests<'a> {
     /// Without `is_strict`, the replay is not trusted to rule out a request.
     pub(super) fn find(
-        replay: &'a Replay<'a>,
+        replay: &'a TimelineReplay<'a>,
         is_strict: bool,
         receivers: &'a Receivers,
-        selector: &'a Selector,
+        selector: &'a KeySelector,
     ) -> Result<Self, Error> {
         let mut this = Self { replay, receivers, selector, all: Vec::new() };
         this.add_replayed();
@@ -89,10 +89,10 @@ impl<'a> LoggedRequests<'a> {
         let unlisted = self.replay.last_unlisted_delete().unwrap_or(0);
         let last = if is_strict { self.unknown_keys_through().max(unlisted) } else { u64::MAX };
         let filters = selector.scopes().iter().map(|scope| match scope {
-            Scope::Key(key) => KeyFilter::key(key),
-            Scope::Prefix(prefix) => KeyFilter::prefix(prefix),
+            KeyScope::Key(key) => KeyFilter::key(key),
+            KeyScope::Prefix(prefix) => KeyFilter::prefix(prefix),
             // The filters only save work. The selector decides below.
-            Scope::Range(..) => KeyFilter::prefix(b""),
+            KeyScope::Range(..) => KeyFilter::prefix(b""),
         });
         let filters: Vec<_> = filters.collect();
         let mut found = Vec::new();
@@ -105,12 +105,14 @@ impl<'a> LoggedRequests<'a> {
             let is_listed = || self.all.binary_search_by_key(&index, |it| it.index).is_ok();
             let mut add =
                 |key: &[u8]| found.push(LoggedRequest { key: key.to_vec().into(), index });
-            Op::of(&request).each_write(&mut |op| match op {
+            RequestOperation::of(&request).each_write(&mut |op| match op {
                 // The replay records no put that keeps an unknown value.
-                Op::Put(put) if (!is_strict || put.ignore_value) && selector.contains(&put.key) => {
+                RequestOperation::Put(put)
+                    if (!is_strict || put.ignore_value) && selector.contains(&put.key) =>
+                {
                     add(&put.key);
                 }
-                Op::DeleteRange(delete) if !delete.range_end.is_empty() => {
+                RequestOperation::DeleteRange(delete) if !delete.range_end.is_empty() => {
                     let range = delete.range();
                     let named = selector.exact_keys().iter().filter(|key| range.holds(key));
                     named.for_each(|key| add(key));
@@ -118,7 +120,9 @@ impl<'a> LoggedRequests<'a> {
                         add(b"");
                     }
                 }
-                Op::DeleteRange(one) if !is_strict && selector.contains(&one.key) => add(&one.key),
+                RequestOperation::DeleteRange(one) if !is_strict && selector.contains(&one.key) => {
+                    add(&one.key)
+                }
                 _ => {}
             });
             Ok(())
@@ -143,11 +147,17 @@ impl<'a> LoggedRequests<'a> {
             _ => range.holds(key),
         };
         let mut writes = Vec::new();
-        Op::of(&request).each_write(&mut |op| {
+        RequestOperation::of(&request).each_write(&mut |op| {
             let (put, kind) = match op {
-                Op::Put(put) if put.key == key => (Some(put.clone()), RequestKind::Put),
-                Op::DeleteRange(delete) if covers(delete.range()) => (None, kind_of_delete(delete)),
-                Op::LeaseRevoke(revoke) => (None, RequestKind::LeaseEnd { lease: revoke.id }),
+                RequestOperation::Put(put) if put.key == key => {
+                    (Some(put.clone()), RequestKind::Put)
+                }
+                RequestOperation::DeleteRange(delete) if covers(delete.range()) => {
+                    (None, kind_of_delete(delete))
+                }
+                RequestOperation::LeaseRevoke(revoke) => {
+                    (None, RequestKind::LeaseEnd { lease: revoke.id })
+                }
                 _ => return,
             };
             let kind = if request.txn.is_none() {
@@ -172,12 +182,12 @@ fn kind_of_delete(delete: &DeleteRangeRequest) -> RequestKind {
 }
 
 /// Returns whether a range can hold a key that a prefix, a namespace or a resource selects.
-fn overlaps_prefix(selector: &Selector, range: KeyRange<'_>) -> bool {
-    let overlaps = |scope: &Scope| {
+fn overlaps_prefix(selector: &KeySelector, range: KeyRange<'_>) -> bool {
+    let overlaps = |scope: &KeyScope| {
         let first = scope.start().max(range.start);
         scope.contains(first) && range.holds(first)
     };
-    let is_named = |scope: &Scope| matches!(scope, Scope::Key(key) if selector.names(key));
+    let is_named = |scope: &KeyScope| matches!(scope, KeyScope::Key(key) if selector.names(key));
     // Only a range within one resource can be compared with the namespaces and resources.
     let object = selector.root().parse(range.start).filter(|object| {
         selector.objects().is_set()

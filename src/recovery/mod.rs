@@ -41,17 +41,17 @@ mod wal_history;
 pub(crate) use assess::compare_with_wal;
 pub use assess::verify;
 pub(crate) use assess::{Depth, assess};
-pub(crate) use attribution::{Attribution, Receiver, Unattributed};
+pub(crate) use attribution::{ReceivingMember, RequestAttribution, Unattributed};
 pub(crate) use buckets::Buckets;
 pub(crate) use database::read_buckets;
 pub(crate) use error::Error;
-pub(crate) use input::{Input, SalvageBase};
-pub(crate) use log::Log;
+pub(crate) use input::{RecoveryInput, SalvageBase};
+pub(crate) use log::WalIndex;
 pub(crate) use logged_requests::{LoggedRequests, RequestedWrite};
 pub(crate) use salvage::{
-    KeyList, ListedKey, Revisions, SalvageOptions, SalvageReport, UncommittedWrite,
+    ListedKey, ReportedKeys, RevisionRange, SalvageOptions, SalvageReport, UncommittedWrite,
     infer_auth_flag, salvage,
 };
 pub(crate) use sources::MAX_BASES;
 pub(crate) use timeline::RequestKind;
-pub(crate) use wal_history::{Change, WalHistory, WalUse, with_wal_history};
+pub(crate) use wal_history::{WalChange, WalHistory, WalUse, with_wal_history};

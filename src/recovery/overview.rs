@@ -8,16 +8,16 @@ use std::path::Path;
 use serde::Serialize;
 
 use super::database::read_opened_buckets;
-use super::{Buckets, Error, Input, Log, v2_keys};
+use super::{Buckets, Error, RecoveryInput, WalIndex, v2_keys};
 use crate::format::data_dir::{DataDir, Kind};
 use crate::format::schema::{Bucket, Membership, Row};
-use crate::format::wal::{Listing, Payload};
+use crate::format::wal::{EntryPayload, Listing};
 use crate::inspect::logs::expects_snap_files;
 use crate::inspect::restored::stored_members;
 use crate::inspect::snap::SnapListing;
 use crate::inspect::verify::find_wrong_hash;
 use crate::inspect::{self, Database, LostMeta, OpenError, StatusError};
-use crate::store::Replayed;
+use crate::store::ReplayedStore;
 
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "kebab-case")]
@@ -29,7 +29,7 @@ pub(crate) enum InputKind {
 }
 
 #[derive(Debug, Default, Serialize)]
-pub(crate) struct Overview {
+pub(crate) struct InputOverview {
     pub(crate) kind: InputKind,
     /// Whether another process has the database open for writing.
     pub(crate) live: bool,
@@ -43,7 +43,7 @@ pub(crate) struct Overview {
     pub(crate) cluster_version: Option<String>,
     pub(crate) storage_version: Option<String>,
     #[serde(flatten)]
-    pub(crate) content: Content,
+    pub(crate) content: ContentFigures,
     pub(crate) size_bytes: Option<u64>,
     pub(crate) size_in_use_bytes: Option<u64>,
     pub(crate) max_v2_keys: Option<u64>,
@@ -61,7 +61,7 @@ pub(crate) struct Overview {
 
 /// The figures that a replay of the WAL changes.
 #[derive(Debug, Default, Serialize)]
-pub(crate) struct Content {
+pub(crate) struct ContentFigures {
     pub(crate) revision: Option<i64>,
     /// 0 if the history was never compacted.
     pub(crate) compact_revision: Option<i64>,
@@ -90,13 +90,13 @@ pub(crate) struct FileSpan {
     pub(crate) last_term: Option<u64>,
 }
 
-impl Overview {
+impl InputOverview {
     /// Reads an input. Calls `replay` if the WAL is ahead of a readable database.
     ///
     /// Fails only if nothing can be read.
     pub(crate) fn read(
-        input: Input<'_>,
-        replay: impl FnOnce() -> Result<Replayed, String>,
+        input: RecoveryInput<'_>,
+        replay: impl FnOnce() -> Result<ReplayedStore, String>,
     ) -> Result<Self, Error> {
         let kind = Kind::with_database(input.path)?;
         let stored = inspect::with_database(input.path, input.opening, |database| {
@@ -161,7 +161,7 @@ impl Overview {
             cluster_version: version.map(|version| version.to_string()),
             consistent_index: meta.as_ref().map(|meta| meta.consistent_index.unwrap_or(0)),
             storage_version: meta.and_then(|meta| Some(meta.storage_version?.ok()?.to_string())),
-            content: Content::of(database, &buckets),
+            content: ContentFigures::of(database, &buckets),
             size_bytes: Some(database.reader().offset(database.tx().meta().hwm)),
             ..Self::default()
         };
@@ -201,10 +201,10 @@ impl Overview {
     fn add_wal(
         &mut self,
         directory: &DataDir,
-        input: Input<'_>,
+        input: RecoveryInput<'_>,
         buckets: &Buckets,
     ) -> Result<(), Error> {
-        let log = Log::read(directory, input.opening.no_mmap, self.live)?;
+        let log = WalIndex::read(directory, input.opening.no_mmap, self.live)?;
         let folder = directory.wal().display();
         let segments = Listing::read(directory.wal()).map(|it| it.segments).unwrap_or_default();
         if segments.is_empty() {
@@ -255,7 +255,7 @@ impl Overview {
     }
 
     /// Applies the changes of members and of the cluster version, which a replay does not store.
-    fn add_cluster(&mut self, log: &Log, buckets: &Buckets) -> Result<(), Error> {
+    fn add_cluster(&mut self, log: &WalIndex, buckets: &Buckets) -> Result<(), Error> {
         let (roster, committed) = log.replay_membership(buckets);
         let learners = roster.learners() as u64;
         // Only the database shows whether a change was applied before the WAL recorded its commit.
@@ -266,7 +266,7 @@ impl Overview {
         self.learners = self.members.map(|_| learners);
         log.each_entry(self.consistent_index.unwrap_or(0).saturating_add(1)..=committed, |entry| {
             if let Some(version) =
-                Payload::decode(entry).ok().as_ref().and_then(Payload::cluster_version)
+                EntryPayload::decode(entry).ok().as_ref().and_then(EntryPayload::cluster_version)
             {
                 self.cluster_version = Some(version.to_owned());
             }
@@ -274,7 +274,7 @@ impl Overview {
         })
     }
 
-    fn add_snap_files(&mut self, input: Input<'_>) -> Result<(), Error> {
+    fn add_snap_files(&mut self, input: RecoveryInput<'_>) -> Result<(), Error> {
         let SnapListing { directory, mut files, .. } =
             SnapListing::read(input.path, input.wal_dir, input.opening)?;
         // A running member can purge a file after it was listed.
@@ -296,11 +296,11 @@ impl Overview {
         Ok(())
     }
 
-    fn add_replay(&mut self, replayed: &Replayed) -> Result<(), String> {
+    fn add_replay(&mut self, replayed: &ReplayedStore) -> Result<(), String> {
         let database = Database::of(&*replayed.image).map_err(|error| error.to_string())?;
         let keys = Some(replayed.count().map_err(|error| error.to_string())?);
         let buckets = read_opened_buckets(database.reader().image());
-        self.content = Content { keys, ..Content::of(&database, &buckets) };
+        self.content = ContentFigures { keys, ..ContentFigures::of(&database, &buckets) };
         self.replayed_index = Some(replayed.to).filter(|to| Some(*to) > self.consistent_index);
         if self.problems.is_empty() {
             self.problems.extend(replayed.corruption.clone());
@@ -309,7 +309,7 @@ impl Overview {
     }
 }
 
-impl Content {
+impl ContentFigures {
     /// Reads everything except the number of keys, which takes a scan.
     fn of(database: &Database<'_>, buckets: &Buckets) -> Self {
         let is_intact = |bucket| buckets.are_intact(&[bucket]);

@@ -9,7 +9,7 @@ use crate::base::disk::{Image, Window};
 use crate::format::mvcc::{KeyValue, Revision, RowKey};
 use crate::inspect::verify::Zeros;
 use crate::pb::etcdserverpb::InternalRaftRequest;
-use crate::store::Op;
+use crate::store::RequestOperation;
 
 /// A revision below all rows.
 pub(super) const START: Revision = Revision { main: 0, sub: 0 };
@@ -21,7 +21,7 @@ pub(super) const SPILL: u8 = u8::MAX;
 
 /// Where a row was found, from most to least reliable.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) enum Source {
+pub(super) enum RowSource {
     /// Replayed from the WAL, and absent from the database or different there.
     Wal,
     /// The newest readable tree.
@@ -54,7 +54,7 @@ pub(super) struct Row {
     pub(super) main: i64,
     pub(super) sub: u32,
     pub(super) tombstone: bool,
-    pub(super) source: Source,
+    pub(super) source: RowSource,
     pub(super) status: Status,
     /// Bit `n` is set if tree `n` holds the row.
     pub(super) trees: u32,
@@ -67,7 +67,12 @@ pub(super) struct Row {
 impl Row {
     /// Returns the database row whose value is at `offset`, if etcd could have written it.
     #[inline]
-    pub(super) fn validate(key: RowKey, value: &[u8], offset: u64, source: Source) -> Option<Self> {
+    pub(super) fn validate(
+        key: RowKey,
+        value: &[u8],
+        offset: u64,
+        source: RowSource,
+    ) -> Option<Self> {
         let RowKey { revision: Revision { main, sub }, tombstone } = key;
         let kv = KeyValue::decode(value).ok()?;
         let valid = if kv.key.is_empty() {
@@ -106,7 +111,7 @@ impl Row {
     /// Returns whether the row can serve as evidence. A row from a damaged page may be corrupt in
     /// any field, and the row of a revision bump has no key.
     pub(super) fn is_evidence(&self) -> bool {
-        self.source != Source::DamagedPage && self.length > 0
+        self.source != RowSource::DamagedPage && self.length > 0
     }
 
     /// Examines the zeros in the row's value.
@@ -171,12 +176,14 @@ impl Table<'_> {
     pub(super) fn is_written_by(&self, row: &Row, by: &InternalRaftRequest) -> Result<bool, Error> {
         let mut matches = false;
         self.read(row, |kv| {
-            Op::of(by).each_write(&mut |op| match (op, row.tombstone) {
-                (Op::Put(put), false) => {
+            RequestOperation::of(by).each_write(&mut |op| match (op, row.tombstone) {
+                (RequestOperation::Put(put), false) => {
                     matches |= put.key == kv.key && (put.ignore_value || put.value == kv.value)
                 }
-                (Op::DeleteRange(delete), true) => matches |= delete.range().holds(kv.key),
-                (Op::LeaseRevoke(_), true) => matches = true,
+                (RequestOperation::DeleteRange(delete), true) => {
+                    matches |= delete.range().holds(kv.key)
+                }
+                (RequestOperation::LeaseRevoke(_), true) => matches = true,
                 _ => {}
             });
             matches

@@ -5,11 +5,11 @@ use std::sync::Arc;
 
 use super::Error;
 use super::buckets::{AUTH, Buckets};
-use super::log::Log;
-use super::rows::{Row, SPILL, Source, Status, Table};
+use super::log::WalIndex;
+use super::rows::{Row, RowSource, SPILL, Status, Table};
 use crate::base::disk::{Handle, OnDisk, Open, Storage, Unsynced, Window};
 use crate::base::os::temporary_path::TemporaryPath;
-use crate::format::bolt::{self, Bulk, Db};
+use crate::format::bolt::{self, BulkBuilder, Db};
 use crate::format::mvcc::{KeyValue, Revision};
 use crate::format::schema::Bucket;
 use crate::format::wal::Entry;
@@ -58,9 +58,9 @@ fn memory_file() -> Option<Arc<dyn Handle>> {
 pub(super) fn write_database(
     file: &Arc<dyn Handle>,
     buckets: &Buckets,
-    mut keys: impl FnMut(&mut Bulk) -> Result<(), Error>,
+    mut keys: impl FnMut(&mut BulkBuilder) -> Result<(), Error>,
 ) -> Result<(), Error> {
-    let mut bulk = Bulk::new(Arc::clone(file), PAGE_SIZE);
+    let mut bulk = BulkBuilder::new(Arc::clone(file), PAGE_SIZE);
     for bucket in Bucket::ALL {
         bulk.bucket(bucket.name().as_bytes(), 0)?;
         if bucket == Bucket::Key {
@@ -75,7 +75,7 @@ pub(super) fn write_database(
     Ok(())
 }
 
-pub(super) fn write_row(bulk: &mut Bulk, table: &Table<'_>, row: &Row) -> Result<(), Error> {
+pub(super) fn write_row(bulk: &mut BulkBuilder, table: &Table<'_>, row: &Row) -> Result<(), Error> {
     let mut key = [b't'; Revision::LENGTH + 1];
     key[..Revision::LENGTH].copy_from_slice(&row.revision().encode());
     let key = if row.tombstone { &key[..] } else { &key[..Revision::LENGTH] };
@@ -134,7 +134,7 @@ impl ScratchStore {
 pub(super) fn replay_without_keys(
     directory: &Path,
     buckets: Buckets,
-    log: &Log,
+    log: &WalIndex,
     applied: u64,
 ) -> Result<Buckets, Error> {
     let mut store = ScratchStore::new(directory, buckets)?;
@@ -167,7 +167,7 @@ impl Spill {
         &mut self,
         (main, sub): (i64, u32),
         kv: &KeyValue<'_>,
-        source: Source,
+        source: RowSource,
     ) -> Result<Row, Error> {
         let start = self.buffer.len();
         kv.encode(&mut self.buffer);
@@ -176,7 +176,7 @@ impl Spill {
         if self.buffer.len() >= SPILL_BUFFER_BYTES {
             self.flush()?;
         }
-        let status = if source == Source::Wal { Status::Confirmed } else { Status::Unconfirmed };
+        let status = if source == RowSource::Wal { Status::Confirmed } else { Status::Unconfirmed };
         let tombstone = kv.version == 0;
         Ok(Row { main, sub, tombstone, source, status, trees: 0, file: SPILL, offset, length })
     }

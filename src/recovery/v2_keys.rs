@@ -3,8 +3,8 @@
 use std::collections::BTreeSet;
 
 use super::Error;
-use super::log::Log;
-use crate::format::wal::Payload;
+use super::log::WalIndex;
+use crate::format::wal::EntryPayload;
 
 /// The directory of the v2 store that holds the keys of clients.
 const KEYS: &str = "/1/";
@@ -12,7 +12,7 @@ const KEYS: &str = "/1/";
 /// Returns how many v2 keys a member has at most.
 ///
 /// This does not evaluate conditions or TTLs. A key counts unless a plain delete follows it.
-pub(crate) fn count(log: &Log) -> Result<u64, Error> {
+pub(crate) fn count(log: &WalIndex) -> Result<u64, Error> {
     let stored = log.v2_store().map(|store| store.user_keys);
     let first = if stored.is_some() { log.snapshot_index() + 1 } else { 0 };
     let stored = stored.into_iter().flatten().filter(|key| !key.is_directory);
@@ -21,7 +21,7 @@ pub(crate) fn count(log: &Log) -> Result<u64, Error> {
         if entry.plain_put().is_some() {
             return Ok(());
         }
-        let Ok(Payload::V2(request)) = Payload::decode(entry) else { return Ok(()) };
+        let Ok(EntryPayload::V2(request)) = EntryPayload::decode(entry) else { return Ok(()) };
         let path = request.path();
         match request.method() {
             "PUT" if !request.dir() => drop(paths.insert(path.to_owned())),

@@ -6,20 +6,22 @@ use std::collections::BTreeMap;
 use bytes::Bytes;
 
 use super::attribution::Receivers;
-use super::database::Distrust;
-use super::sources::Sources;
-use super::timeline::{Journal, KeyId, Origin, Outcome, Replay, ValueCache, solve, solve_strictly};
-use super::{Attribution, Error, Input, LoggedRequests, Unattributed};
+use super::database::DatabaseDistrust;
+use super::sources::CombinedSources;
+use super::timeline::{
+    Journal, KeyId, StateOrigin, TimelineReplay, ValueCache, WriteCertainty, solve, solve_strictly,
+};
+use super::{Error, LoggedRequests, RecoveryInput, RequestAttribution, Unattributed};
 use crate::format::wal;
 use crate::inspect::UnappliedError;
 use crate::inspect::analysis::{DeletedKey, DeletedKeys};
-use crate::keys::analysis::{Deletion, Deletions, PastValue, Selector, SourceError};
+use crate::keys::analysis::{Deletions, KeyDeletion, KeySelector, PastValue, SourceError};
 use crate::pb::mvccpb::KeyValue;
 
 /// A put or a delete of one key.
 #[derive(Debug, Clone, Copy)]
-pub(crate) struct Change {
-    origin: Origin,
+pub(crate) struct WalChange {
+    origin: StateOrigin,
     pub(crate) is_delete: bool,
     /// `None` if the revision cannot be determined.
     pub(crate) revision: Option<i64>,
@@ -33,7 +35,7 @@ pub(crate) struct Change {
 
 /// The stored history of a data directory, extended by its WAL entries.
 pub(crate) struct WalHistory<'j> {
-    replay: Replay<'j>,
+    replay: TimelineReplay<'j>,
     cache: RefCell<ValueCache>,
     /// The replay is strict enough to name the request behind a change.
     is_strict: bool,
@@ -52,7 +54,7 @@ pub(crate) enum WalUse {
 
 /// Calls `read` with the history of a data directory.
 pub(crate) fn with_wal_history<T>(
-    input: Input<'_>,
+    input: RecoveryInput<'_>,
     usage: WalUse,
     includes_uncommitted: bool,
     read: impl FnOnce(&WalHistory<'_>) -> T,
@@ -61,7 +63,7 @@ pub(crate) fn with_wal_history<T>(
         return Err(Error::NoWal(input.path.to_owned()));
     };
     let lacks_wal = matches!(wal::has_segments(directory.wal()), Ok(false));
-    Sources::open(input, &[], Distrust::None, None, |mut sources| {
+    CombinedSources::open(input, &[], DatabaseDistrust::None, None, |mut sources| {
         if includes_uncommitted {
             sources.include_uncommitted();
         }
@@ -109,7 +111,7 @@ impl WalHistory<'_> {
     }
 
     /// Returns the changes of the selected keys, ordered by key and then from oldest to newest.
-    pub(crate) fn changes(&self, selector: &Selector) -> Result<Vec<Change>, Error> {
+    pub(crate) fn changes(&self, selector: &KeySelector) -> Result<Vec<WalChange>, Error> {
         let found = self.collect(|key| !key.is_empty() && selector.contains(key))?;
         Ok(found.into_values().flat_map(|(_, changes)| changes).collect())
     }
@@ -119,14 +121,14 @@ impl WalHistory<'_> {
         &self,
         pair: &KeyValue,
         is_delete: bool,
-        change: Option<&Change>,
-    ) -> Result<Result<Attribution, Unattributed>, Error> {
+        change: Option<&WalChange>,
+    ) -> Result<Result<RequestAttribution, Unattributed>, Error> {
         if !self.is_strict {
             return Ok(Err(Unattributed::Contradiction));
         }
         let writer = match change {
-            Some(Change { is_proven: false, .. }) => Err(Unattributed::MayHaveFailed),
-            Some(Change { origin: Origin::Write(write), .. }) => {
+            Some(WalChange { is_proven: false, .. }) => Err(Unattributed::MayHaveFailed),
+            Some(WalChange { origin: StateOrigin::Write(write), .. }) => {
                 self.replay.writer_of_proven(&self.replay.writes[*write])
             }
             _ => self.replay.writer_of(pair, is_delete),
@@ -143,7 +145,7 @@ impl WalHistory<'_> {
     /// Returns the requests that wrote the selected keys, or may have.
     pub(crate) fn requests<'a>(
         &'a self,
-        selector: &'a Selector,
+        selector: &'a KeySelector,
     ) -> Result<LoggedRequests<'a>, Error> {
         LoggedRequests::find(&self.replay, self.is_strict, &self.receivers, selector)
     }
@@ -152,7 +154,7 @@ impl WalHistory<'_> {
     pub(crate) fn deleted(
         &self,
         wanted: impl Fn(&[u8]) -> bool,
-    ) -> Result<DeletedKeys<Change>, Error> {
+    ) -> Result<DeletedKeys<WalChange>, Error> {
         self.find_deleted(&wanted, &mut |_| {})
     }
 
@@ -160,15 +162,15 @@ impl WalHistory<'_> {
     fn find_deleted(
         &self,
         wanted: &dyn Fn(&[u8]) -> bool,
-        earlier: &mut dyn FnMut(&[Change]),
-    ) -> Result<DeletedKeys<Change>, Error> {
+        earlier: &mut dyn FnMut(&[WalChange]),
+    ) -> Result<DeletedKeys<WalChange>, Error> {
         let replay = &self.replay;
         let mut keys = Vec::new();
         let mut compacted = 0;
         for (key, changes) in self.collect(wanted)?.into_values() {
             let state = match (key, changes.last().map(|change| change.origin)) {
                 (Some(key), _) => replay.state(key),
-                (None, Some(Origin::Row(row))) => replay.state_of_row(row),
+                (None, Some(StateOrigin::Row(row))) => replay.state_of_row(row),
                 _ => continue,
             };
             if state.exists {
@@ -201,7 +203,7 @@ impl WalHistory<'_> {
     /// existed. Such a key goes to `left_out`, unless the selector names it exactly.
     pub(crate) fn deletions(
         &self,
-        selector: &Selector,
+        selector: &KeySelector,
         left_out: &dyn Fn(&[u8]),
     ) -> Result<Deletions<'_>, Error> {
         let mut earlier = Vec::new();
@@ -222,11 +224,11 @@ impl WalHistory<'_> {
             keys.push((key, earlier));
         }
         let keys = keys.into_iter().map(move |(key, earlier)| {
-            let load = move |change: Change| {
+            let load = move |change: WalChange| {
                 let outcome_unknown = key.outcome_unknown || !change.is_proven;
                 Ok::<_, SourceError>(PastValue { pair: self.pair(&change)?, outcome_unknown })
             };
-            Ok(Deletion {
+            Ok(KeyDeletion {
                 last: load(key.last_value)?,
                 deleted_revision: key.deleted_revision,
                 earlier: Box::new(earlier.into_iter().map(load)),
@@ -241,17 +243,17 @@ impl WalHistory<'_> {
     }
 
     /// Reads the key and the value of a change. A revision or a version that is unknown is 0.
-    pub(crate) fn pair(&self, change: &Change) -> Result<KeyValue, Error> {
+    pub(crate) fn pair(&self, change: &WalChange) -> Result<KeyValue, Error> {
         let journal = self.replay.journal;
         let mod_revision = change.revision.unwrap_or(0);
         let mut pair = KeyValue { mod_revision, ..KeyValue::default() };
         match change.origin {
-            Origin::Row(row) => {
+            StateOrigin::Row(row) => {
                 let table = &journal.sources.table;
                 pair = table
                     .read(&table.rows[row], |kv| KeyValue { mod_revision, ..kv.to_message() })?;
             }
-            Origin::Write(write) => {
+            StateOrigin::Write(write) => {
                 let write = &self.replay.writes[write];
                 pair.key = Bytes::copy_from_slice(journal.keys.name(write.key));
                 if let Some(record) = write.record {
@@ -262,24 +264,24 @@ impl WalHistory<'_> {
                     }
                 }
             }
-            Origin::None => {}
+            StateOrigin::None => {}
         }
         Ok(pair)
     }
 
     /// Returns whether entries are missing that may have changed the key after `change`.
-    fn has_gap_after(&self, change: &Change) -> bool {
+    fn has_gap_after(&self, change: &WalChange) -> bool {
         let replay = &self.replay;
         let coverage = &self.replay.journal.coverage;
         match change.origin {
-            Origin::Write(write) => replay.has_gap_after(&replay.writes[write]),
-            Origin::Row(row) => {
+            StateOrigin::Write(write) => replay.has_gap_after(&replay.writes[write]),
+            StateOrigin::Row(row) => {
                 let row = &replay.journal.sources.table.rows[row];
                 replay
                     .unlogged_revisions()
                     .any(|span| !coverage.shows_successor(row.trees, span.after(row.main)))
             }
-            Origin::None => false,
+            StateOrigin::None => false,
         }
     }
 
@@ -294,14 +296,14 @@ impl WalHistory<'_> {
                 let entry = found
                     .entry(keys.name(write.key).into())
                     .or_insert((Some(write.key), Vec::new()));
-                let is_proven = write.outcome == Outcome::Proven && write.has_row;
-                entry.1.push(Change {
-                    origin: Origin::Write(number),
+                let is_proven = write.outcome == WriteCertainty::Proven && write.has_row;
+                entry.1.push(WalChange {
+                    origin: StateOrigin::Write(number),
                     is_delete: write.record.is_none(),
                     revision: if is_proven { replay.span_of(write).exact() } else { None },
                     index: Some(replay.journal.index_of(write.step)),
                     is_proven,
-                    is_likely: write.outcome != Outcome::Possible,
+                    is_likely: write.outcome != WriteCertainty::Possible,
                 });
             }
         }
@@ -311,9 +313,9 @@ impl WalHistory<'_> {
                 {
                     let entry =
                         found.entry(kv.key.into()).or_insert((keys.key_of_row(number), Vec::new()));
-                    let origin = Origin::Row(number);
+                    let origin = StateOrigin::Row(number);
                     let revision = Some(row.main);
-                    entry.1.push(Change {
+                    entry.1.push(WalChange {
                         origin,
                         is_delete: row.tombstone,
                         revision,
@@ -326,7 +328,7 @@ impl WalHistory<'_> {
         }
         for (_, changes) in found.values_mut() {
             changes.sort_by_key(|change| match change.origin {
-                Origin::Write(write) => replay.span_of(&replay.writes[write]).low,
+                StateOrigin::Write(write) => replay.span_of(&replay.writes[write]).low,
                 _ => change.revision.unwrap_or(0),
             });
         }
@@ -334,7 +336,7 @@ impl WalHistory<'_> {
     }
 }
 
-type ChangesByKey = BTreeMap<Box<[u8]>, (Option<KeyId>, Vec<Change>)>;
+type ChangesByKey = BTreeMap<Box<[u8]>, (Option<KeyId>, Vec<WalChange>)>;
 
 impl From<Error> for SourceError {
     fn from(error: Error) -> Self {

@@ -9,7 +9,7 @@ use super::cluster::members;
 use super::write::propose::{ProposalError, Unanswered};
 use crate::format::mvcc::OutOfRange;
 use crate::pb::status::Code;
-use crate::store::Refusal;
+use crate::store::ApplyRefusal;
 use crate::store::auth::AuthError;
 
 /// The gRPC status of a failed call.
@@ -127,16 +127,16 @@ impl From<OutOfRange> for Refused {
     }
 }
 
-impl From<Refusal> for Refused {
-    fn from(refusal: Refusal) -> Self {
+impl From<ApplyRefusal> for Refused {
+    fn from(refusal: ApplyRefusal) -> Self {
         match refusal {
-            Refusal::KeyNotFound => texts::KEY_NOT_FOUND,
-            Refusal::LeaseNotFound => texts::LEASE_NOT_FOUND,
-            Refusal::LeaseExists => texts::LEASE_EXISTS,
-            Refusal::LeaseTtl => texts::LEASE_TTL,
-            Refusal::OutOfRange(out) => out.into(),
-            Refusal::NoSpace => texts::NO_SPACE,
-            Refusal::Corrupt => texts::CORRUPT,
+            ApplyRefusal::KeyNotFound => texts::KEY_NOT_FOUND,
+            ApplyRefusal::LeaseNotFound => texts::LEASE_NOT_FOUND,
+            ApplyRefusal::LeaseExists => texts::LEASE_EXISTS,
+            ApplyRefusal::LeaseTtl => texts::LEASE_TTL,
+            ApplyRefusal::OutOfRange(out) => out.into(),
+            ApplyRefusal::NoSpace => texts::NO_SPACE,
+            ApplyRefusal::Corrupt => texts::CORRUPT,
         }
     }
 }
@@ -176,20 +176,22 @@ impl From<ProposalError> for Refused {
     }
 }
 
-impl From<members::Refused> for Refused {
-    fn from(refused: members::Refused) -> Self {
+impl From<members::MembershipRefused> for Refused {
+    fn from(refused: members::MembershipRefused) -> Self {
         match refused {
-            members::Refused::Exists => texts::MEMBER_EXISTS,
-            members::Refused::UrlExists => texts::PEER_URL_EXISTS,
-            members::Refused::NotEnoughStarted => texts::MEMBERS_NOT_STARTED,
-            members::Refused::Unhealthy => texts::UNHEALTHY,
-            members::Refused::NoLeader => texts::NO_LEADER,
-            members::Refused::BadUrls => texts::MEMBER_BAD_URLS,
-            members::Refused::NotFound => texts::MEMBER_NOT_FOUND,
-            members::Refused::NotLearner => texts::MEMBER_NOT_LEARNER,
-            members::Refused::LearnerNotReady => texts::LEARNER_NOT_READY,
-            members::Refused::TooManyLearners => texts::TOO_MANY_LEARNERS,
-            members::Refused::Guarded => Self::with(Code::FailedPrecondition, refused.to_string()),
+            members::MembershipRefused::Exists => texts::MEMBER_EXISTS,
+            members::MembershipRefused::UrlExists => texts::PEER_URL_EXISTS,
+            members::MembershipRefused::NotEnoughStarted => texts::MEMBERS_NOT_STARTED,
+            members::MembershipRefused::Unhealthy => texts::UNHEALTHY,
+            members::MembershipRefused::NoLeader => texts::NO_LEADER,
+            members::MembershipRefused::BadUrls => texts::MEMBER_BAD_URLS,
+            members::MembershipRefused::NotFound => texts::MEMBER_NOT_FOUND,
+            members::MembershipRefused::NotLearner => texts::MEMBER_NOT_LEARNER,
+            members::MembershipRefused::LearnerNotReady => texts::LEARNER_NOT_READY,
+            members::MembershipRefused::TooManyLearners => texts::TOO_MANY_LEARNERS,
+            members::MembershipRefused::Guarded => {
+                Self::with(Code::FailedPrecondition, refused.to_string())
+            }
         }
     }
 }
@@ -225,14 +227,14 @@ mod tests {
     #[test]
     fn store_rejections_keep_their_message() {
         for refusal in [
-            Refusal::KeyNotFound,
-            Refusal::LeaseNotFound,
-            Refusal::LeaseExists,
-            Refusal::LeaseTtl,
-            Refusal::OutOfRange(OutOfRange::Compacted),
-            Refusal::OutOfRange(OutOfRange::Future),
-            Refusal::NoSpace,
-            Refusal::Corrupt,
+            ApplyRefusal::KeyNotFound,
+            ApplyRefusal::LeaseNotFound,
+            ApplyRefusal::LeaseExists,
+            ApplyRefusal::LeaseTtl,
+            ApplyRefusal::OutOfRange(OutOfRange::Compacted),
+            ApplyRefusal::OutOfRange(OutOfRange::Future),
+            ApplyRefusal::NoSpace,
+            ApplyRefusal::Corrupt,
         ] {
             assert_eq!(Refused::from(refusal).to_string(), refusal.to_string());
         }

@@ -44,7 +44,7 @@ mod sync;
 pub(crate) mod watch;
 pub(crate) mod write;
 
-pub(crate) use bootstrap::data::Data;
+pub(crate) use bootstrap::data::DataOptions;
 pub(crate) use bootstrap::owned_directory::{OwnedDirectory, guarded};
 pub(crate) use bootstrap::replace::{replace_store, sync_store};
 pub(crate) use bootstrap::root_password::{is_root_password, require_root_password};
@@ -54,26 +54,26 @@ pub(crate) use bootstrap::seed::{
 pub(crate) use bootstrap::seed_file::read_seed;
 pub(crate) use metrics::MetricsText;
 pub(crate) use net::listener::ServerBuilder;
-pub(crate) use net::supervisor::{Launch, Supervisor};
+pub(crate) use net::supervisor::{ServerLaunch, ServerSupervisor};
 pub(crate) use net::tls::{Security, TlsListener};
 pub(crate) use options::GRPC_OVERHEAD_BYTES;
 pub(crate) use paths::{is_snap_file, is_wal_file, wal_member_id};
-pub(crate) use request_log::{Entry as RequestEntry, RequestLine, RequestSink};
+pub(crate) use request_log::{RequestEntry, RequestLine, RequestSink};
 
 pub(crate) use self::{
     bootstrap::error::Error,
     bootstrap::from_backup::{Error as FromError, check_backup, is_write_error},
-    bootstrap::refused::Refused as DirectoryRefused,
+    bootstrap::refused::DirectoryRefused,
     cluster::features::FEATURES,
     cluster::version::VERSION,
     error::Refused,
-    maintenance::auto_compact::Retention,
-    net::context::Rules as LocalRules,
+    maintenance::auto_compact::CompactionRetention,
+    net::context::LocalRules,
     net::listener::{GRACE, RESERVED_FILES, file_limit, on_disk},
     net::listener_kind::ListenerKind,
-    net::socket::{Address, Socket},
-    node::Node,
-    options::{NewMember, Options, QUOTA},
+    net::socket::{BoundSocket, ListenAddress},
+    node::ServerNode,
+    options::{NewMember, QUOTA, ServerOptions},
     watch::driver::NOTIFY_INTERVAL,
-    write::threads::Running,
+    write::threads::WriteThreads,
 };

@@ -1,13 +1,13 @@
-//! [`Node`], the handle through which request handlers read and write.
+//! [`ServerNode`], the handle through which request handlers read and write.
 //!
 //! ```text
-//!   runtime 0..n   Node::propose ---> one channel ---> persist thread ---> apply thread
+//!   runtime 0..n   propose ---------> one channel ---> persist thread ---> apply thread
 //!                  Inbox <------- one AppliedBatch { changes, replies } per batch --------+
-//!   Node::view, header, status: read shared state without waiting for a thread
+//!   ServerNode::view, header, status: read shared state without waiting for a thread
 //! ```
-//! Each tokio runtime calls [`Node::join`] once and drains its [`Inbox`]. The runtime passes each
-//! batch's changes to its watchers, and then sends the replies with `AppliedBatch::complete`. If a
-//! handle did not come from `join`, the apply thread sends its replies directly.
+//! Each tokio runtime calls [`ServerNode::join`] once and drains its [`Inbox`]. The runtime passes
+//! each batch's changes to its watchers, and then sends the replies with `AppliedBatch::complete`.
+//! If a handle did not come from `join`, the apply thread sends its replies directly.
 
 use std::fmt;
 use std::sync::Arc;
@@ -22,23 +22,23 @@ use crate::format::schema::{Member, Version};
 use crate::format::wal::SnapshotRecord;
 use crate::pb::etcdserverpb::{AlarmMember, AlarmType, LeaseRevokeRequest, ResponseHeader};
 use crate::pb::write::Release;
-use crate::store::auth::Identity;
-use crate::store::{self, Commits, View};
+use crate::store::auth::UserIdentity;
+use crate::store::{self, Commits, StoreView};
 
-use super::auth::Auth;
+use super::auth::SharedAuth;
 use super::cluster::features::Feature;
-use super::cluster::members::{self, MemberChange};
+use super::cluster::members::{self, MemberRequest};
 use super::lessor::Lessor;
 use super::maintenance::hashes::CompactionHash;
 use super::maintenance::snapshot::Purge;
-use super::metrics::Counters;
+use super::metrics::ServerCounters;
 use super::request_log::RequestSink;
 use super::state::{ClusterState, Inbox, Interest, RunState, Runtime, State};
-use super::write::apply::Applier;
+use super::write::apply::EntryApplier;
 use super::write::persist::Durable;
 use super::write::propose::{
-    ClusterChange, Command, Outcome, Proposal, ProposalError, Unanswered, Waiter, WriteRequest,
-    no_space_alarm,
+    ApplyOutcome, ClusterChange, ProposalError, Unanswered, Waiter, WriteCommand, WriteProposal,
+    WriteRequest, no_space_alarm,
 };
 use crate::server::sync::lock;
 
@@ -49,12 +49,12 @@ pub(crate) const REQUEST_TIMEOUT: Duration = Duration::from_secs(7);
 /// needs no such limit, because the apply thread's queue is bounded.
 const MAX_PENDING_PROPOSALS: usize = 200_000;
 
-/// A command whose result [`Node::outcome`] waits for.
+/// A command whose result [`ServerNode::outcome`] waits for.
 #[must_use]
-pub(crate) struct Enqueued(Option<oneshot::Receiver<Result<Outcome, ProposalError>>>);
+pub(crate) struct Enqueued(Option<oneshot::Receiver<Result<ApplyOutcome, ProposalError>>>);
 
 pub(crate) enum PersistMessage {
-    Propose(Proposal),
+    Propose(WriteProposal),
     /// Appends the record of a durable `.snap` file to the WAL, then purges old files.
     RecordSnapshot(SnapshotRecord, Purge),
     /// Passes a message to the apply thread, after the batches of all earlier proposals.
@@ -66,7 +66,7 @@ pub(crate) enum ApplyMessage {
     Batch(Durable),
     /// Makes the apply thread start the work that is due, and set its timer again.
     Wake,
-    Query(Box<dyn FnOnce(&mut Applier) + Send>),
+    Query(Box<dyn FnOnce(&mut EntryApplier) + Send>),
     /// Commits everything applied so far to the database, then replies.
     Commit(oneshot::Sender<()>),
     /// Begins shutdown. Queues `FinishSnapshots` behind all pending proposals.
@@ -78,7 +78,7 @@ pub(crate) enum ApplyMessage {
 
 /// A handle to a running server. It is cheap to clone and can be used from any thread.
 #[derive(Clone)]
-pub struct Node {
+pub struct ServerNode {
     pub(super) state: Arc<State>,
     pub(super) persist_tx: Sender<PersistMessage>,
     pub(super) apply_tx: Sender<ApplyMessage>,
@@ -87,9 +87,12 @@ pub struct Node {
     pub(super) runtime: Option<usize>,
 }
 
-impl fmt::Debug for Node {
+impl fmt::Debug for ServerNode {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_struct("Node").field("state", &self.state).field("runtime", &self.runtime).finish()
+        f.debug_struct("ServerNode")
+            .field("state", &self.state)
+            .field("runtime", &self.runtime)
+            .finish()
     }
 }
 
@@ -125,7 +128,7 @@ pub struct NodeStatus {
     pub proposals_pending: u64,
 }
 
-impl Node {
+impl ServerNode {
     /// Registers a runtime. Returns its handle and the inbox that receives its applied batches.
     pub fn join(&self) -> (Self, Inbox) {
         let (inbox, receiver) = channel::unbounded_channel();
@@ -155,11 +158,11 @@ impl Node {
     }
 
     /// Returns the applied state. With one voter, it includes every acknowledged write.
-    pub fn view(&self) -> Arc<View> {
+    pub fn view(&self) -> Arc<StoreView> {
         self.state.store.view()
     }
 
-    /// Checks that [`Node::view`] is linearizable. With one voter, this succeeds at once.
+    /// Checks that [`ServerNode::view`] is linearizable. With one voter, this succeeds at once.
     ///
     /// ekd has no peers, so with several voters this times out like an etcd read without a quorum.
     pub async fn linearizable(&self) -> Result<(), Unanswered> {
@@ -179,25 +182,25 @@ impl Node {
     ///
     /// Returns once the request is durable and visible, or after [`REQUEST_TIMEOUT`]. Dropping the
     /// future does not withdraw the request.
-    pub async fn propose(&self, request: WriteRequest) -> Result<Outcome, Unanswered> {
+    pub async fn propose(&self, request: WriteRequest) -> Result<ApplyOutcome, Unanswered> {
         let outcome = self.propose_as(self.root_identity(), request.into()).await;
         outcome.map_err(ProposalError::into_unanswered)
     }
 
-    /// Like [`Node::propose`], but with the permissions of `identity`.
+    /// Like [`ServerNode::propose`], but with the permissions of `identity`.
     pub(super) async fn propose_as(
         &self,
-        identity: Option<Identity>,
-        command: Command,
-    ) -> Result<Outcome, ProposalError> {
+        identity: Option<UserIdentity>,
+        command: WriteCommand,
+    ) -> Result<ApplyOutcome, ProposalError> {
         self.outcome(self.enqueue(identity, command)?).await
     }
 
     /// Queues a command for the WAL. Without a leader, nothing is queued and `outcome` times out.
     pub(super) fn enqueue(
         &self,
-        identity: Option<Identity>,
-        command: Command,
+        identity: Option<UserIdentity>,
+        command: WriteCommand,
     ) -> Result<Enqueued, Unanswered> {
         if !self.has_leader() {
             return Ok(Enqueued(None));
@@ -207,7 +210,7 @@ impl Node {
     }
 
     /// Waits until a queued command is durable and applied, for at most `REQUEST_TIMEOUT`.
-    pub(super) async fn outcome(&self, enqueued: Enqueued) -> Result<Outcome, ProposalError> {
+    pub(super) async fn outcome(&self, enqueued: Enqueued) -> Result<ApplyOutcome, ProposalError> {
         let failed = |unanswered| {
             self.state.counters.failed.fetch_add(1, Ordering::Relaxed);
             Err(ProposalError::Unanswered(unanswered))
@@ -227,14 +230,14 @@ impl Node {
     /// Encodes a command and sends it to the persist thread.
     fn submit(
         &self,
-        identity: Option<Identity>,
-        command: Command,
-    ) -> Result<oneshot::Receiver<Result<Outcome, ProposalError>>, Unanswered> {
+        identity: Option<UserIdentity>,
+        command: WriteCommand,
+    ) -> Result<oneshot::Receiver<Result<ApplyOutcome, ProposalError>>, Unanswered> {
         let state = &*self.state;
         let (reply, answer) = oneshot::channel();
         let waiter = Some(Waiter { runtime: self.runtime, reply });
         let id = store::auth::mark_request_id(state.next_id());
-        let proposal = Proposal::new_as(identity, command, id, state.release, waiter);
+        let proposal = WriteProposal::new_as(identity, command, id, state.release, waiter);
         if proposal.data.len() > state.max_request_bytes {
             return Err(Unanswered::TooLarge);
         }
@@ -249,7 +252,7 @@ impl Node {
     /// Checks that the quota has room for `cost` bytes, as computed by [`WriteRequest::cost`].
     /// Returns [`store::Refusal::NoSpace`] and raises the NOSPACE alarm if the quota is exhausted.
     /// A cost of 0 always succeeds.
-    pub(crate) fn check_quota(&self, cost: u64) -> Result<(), store::Refusal> {
+    pub(crate) fn check_quota(&self, cost: u64) -> Result<(), store::ApplyRefusal> {
         let state = &*self.state;
         let exceeds = |quota| state.store.sizes().0.saturating_add(cost) >= quota;
         if cost == 0 || !state.quota.is_some_and(exceeds) {
@@ -259,11 +262,15 @@ impl Node {
         let raised = state.cluster_state().alarms.iter().any(|alarm| alarm.alarm == nospace);
         if !raised && !state.alarm_pending.swap(true, Ordering::Relaxed) {
             // Sending fails only if the server has stopped, and then no alarm is needed.
-            let proposal =
-                Proposal::new(no_space_alarm(state.member), state.next_id(), state.release, None);
+            let proposal = WriteProposal::new(
+                no_space_alarm(state.member),
+                state.next_id(),
+                state.release,
+                None,
+            );
             let _ = self.persist_tx.send(PersistMessage::Propose(proposal));
         }
-        Err(store::Refusal::NoSpace)
+        Err(store::ApplyRefusal::NoSpace)
     }
 
     /// Changes the membership. Returns the ID of the affected member and the new member list.
@@ -271,12 +278,12 @@ impl Node {
     /// Unlike other proposals, this one has no timeout.
     pub async fn change_members(
         &self,
-        change: MemberChange,
+        change: MemberRequest,
     ) -> Result<(u64, Vec<Member>), Unanswered> {
-        if self.state.leaderless() && matches!(change, MemberChange::Promote(_)) {
+        if self.state.leaderless() && matches!(change, MemberRequest::Promote(_)) {
             // etcd forwards a promotion to the leader, and fails when it finds none in time.
             tokio::time::sleep(REQUEST_TIMEOUT).await;
-            return Err(members::Refused::NoLeader.into());
+            return Err(members::MembershipRefused::NoLeader.into());
         }
         let conf = self.state.cluster_state().cluster.validate_change(
             &change,
@@ -299,7 +306,7 @@ impl Node {
     pub(crate) async fn change_cluster(
         &self,
         change: ClusterChange,
-    ) -> Result<Outcome, Unanswered> {
+    ) -> Result<ApplyOutcome, Unanswered> {
         self.propose(WriteRequest::Cluster(Box::new(change))).await
     }
 
@@ -316,8 +323,8 @@ impl Node {
     /// Validates a membership change without proposing it.
     pub(crate) fn validate_member_change(
         &self,
-        change: &MemberChange,
-    ) -> Result<(), members::Refused> {
+        change: &MemberRequest,
+    ) -> Result<(), members::MembershipRefused> {
         self.state.cluster_state().cluster.validate_change(change, 0, self.state.rules).map(drop)
     }
 
@@ -347,16 +354,16 @@ impl Node {
     /// Runs `query` on the apply thread between batches. It blocks all writes, so keep it short.
     pub async fn query<T: Send + 'static>(
         &self,
-        query: impl FnOnce(&mut Applier) -> T + Send + 'static,
+        query: impl FnOnce(&mut EntryApplier) -> T + Send + 'static,
     ) -> Result<T, Unanswered> {
         let (reply, answer) = oneshot::channel();
-        let query = Box::new(move |applier: &mut Applier| drop(reply.send(query(applier))));
+        let query = Box::new(move |applier: &mut EntryApplier| drop(reply.send(query(applier))));
         self.apply_tx.send(ApplyMessage::Query(query)).map_err(|_| Unanswered::Stopped)?;
         answer.await.map_err(|_| Unanswered::Stopped)
     }
 
-    /// Commits all applied entries, and returns a view whose [`View::base`] contains them.
-    pub async fn committed(&self) -> Result<Arc<View>, Unanswered> {
+    /// Commits all applied entries, and returns a view whose [`StoreView::base`] contains them.
+    pub async fn committed(&self) -> Result<Arc<StoreView>, Unanswered> {
         let (reply, answer) = oneshot::channel();
         self.apply_tx.send(ApplyMessage::Commit(reply)).map_err(|_| Unanswered::Stopped)?;
         answer.await.map_err(|_| Unanswered::Stopped)?;
@@ -393,15 +400,15 @@ impl Node {
         self.state.hashes.get(revision).await
     }
 
-    pub(crate) fn auth(&self) -> &Auth {
+    pub(crate) fn auth(&self) -> &SharedAuth {
         &self.state.auth
     }
 
-    pub(super) fn counters(&self) -> &Counters {
+    pub(super) fn counters(&self) -> &ServerCounters {
         &self.state.counters
     }
 
-    pub(super) fn store(&self) -> &store::Shared {
+    pub(super) fn store(&self) -> &store::SharedStore {
         &self.state.store
     }
 

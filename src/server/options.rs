@@ -6,15 +6,15 @@ use std::time::Duration;
 
 use super::auth::AuthOptions;
 use super::cluster::features::{FEATURES, Feature};
-use super::cluster::members::Rules;
+use super::cluster::members::MembershipRules;
 use crate::base::calendar::unix_time;
 use crate::format::{bolt, data_dir, wal};
 use crate::pb::write::Release;
 use crate::store;
 
-/// The settings of a server. [`Options::new`] returns etcd's defaults.
+/// The settings of a server. [`ServerOptions::new`] returns etcd's defaults.
 #[derive(Clone)]
-pub struct Options {
+pub struct ServerOptions {
     pub data_dir: PathBuf,
     /// Defaults to `<data_dir>/member/wal`.
     pub wal_dir: Option<PathBuf>,
@@ -25,7 +25,7 @@ pub struct Options {
     pub name: Option<String>,
     /// `--advertise-client-urls`.
     pub client_urls: Vec<String>,
-    pub rules: Rules,
+    pub rules: MembershipRules,
     pub auth: AuthOptions,
     /// `--quota-backend-bytes`, or `None` for no limit.
     pub quota: Option<u64>,
@@ -61,15 +61,15 @@ pub struct Options {
     /// How the database file is grown and mapped.
     pub bolt: bolt::Options,
     /// How often the database is committed, and how much each commit writes.
-    pub pace: store::Pace,
+    pub pace: store::BatchLimits,
     /// Defragments at startup if at least this many bytes are free. Set by
     /// `--bootstrap-defrag-threshold-megabytes`.
     pub defrag_from: Option<u64>,
 }
 
-impl fmt::Debug for Options {
+impl fmt::Debug for ServerOptions {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_struct("Options")
+        f.debug_struct("ServerOptions")
             .field("data_dir", &self.data_dir)
             .field("wal_dir", &self.wal_dir)
             .field("new", &self.new)
@@ -111,7 +111,7 @@ pub(crate) const MAX_REQUEST_BYTES: usize = 1536 * 1024;
 /// How much a gRPC message may exceed `--max-request-bytes`. The value is etcd's.
 pub(crate) const GRPC_OVERHEAD_BYTES: usize = 512 << 10;
 
-impl Options {
+impl ServerOptions {
     /// Returns etcd's defaults.
     pub fn new(data_dir: impl Into<PathBuf>) -> Self {
         Self {
@@ -120,7 +120,7 @@ impl Options {
             new: NewMember::default(),
             name: None,
             client_urls: vec!["http://localhost:2379".to_owned()],
-            rules: Rules::default(),
+            rules: MembershipRules::default(),
             auth: AuthOptions::default(),
             quota: Some(QUOTA),
             max_request_bytes: MAX_REQUEST_BYTES,
@@ -139,7 +139,7 @@ impl Options {
             ahead: wal::Preallocation::DEFAULT,
             segment_bytes: crate::maintain::SEGMENT_BYTES,
             bolt: bolt::Options::default(),
-            pace: store::Pace::default(),
+            pace: store::BatchLimits::default(),
             defrag_from: None,
         }
     }

@@ -12,22 +12,22 @@ use crate::pb::write::Release;
 use crate::store;
 use crate::store::auth::AuthError;
 
-use super::auth::Auth;
+use super::auth::SharedAuth;
 use super::cluster::features::Feature;
-use super::cluster::members::{Cluster, Rules};
+use super::cluster::members::{AppliedCluster, MembershipRules};
 use super::lessor::Lessor;
-use super::maintenance::hashes::Hashes;
+use super::maintenance::hashes::CompactionHashes;
 use super::maintenance::workers::Workers;
-use super::metrics::Counters;
+use super::metrics::ServerCounters;
 use super::sync::lock;
-use super::write::propose::{Outcome, Unanswered, Waiter};
-use crate::server::options::Options;
-use crate::server::write::batch::{BatchResult, Changes, LeaseChange};
+use super::write::propose::{ApplyOutcome, Unanswered, Waiter};
+use crate::server::options::ServerOptions;
+use crate::server::write::batch::{BatchChanges, BatchResult, LeaseChange};
 
 /// The membership and alarms that readers see.
 #[derive(Debug, Default)]
 pub(crate) struct ClusterState {
-    pub cluster: Cluster,
+    pub cluster: AppliedCluster,
     pub alarms: Vec<AlarmMember>,
 }
 
@@ -47,11 +47,11 @@ pub struct State {
     pub(super) cluster_id: u64,
     pub(super) term: u64,
     pub(super) release: Release,
-    pub(super) rules: Rules,
+    pub(super) rules: MembershipRules,
     pub(super) quota: Option<u64>,
     pub(super) max_request_bytes: usize,
     pub(super) max_wals: usize,
-    pub(super) store: Arc<store::Shared>,
+    pub(super) store: Arc<store::SharedStore>,
     pub(super) cluster_state: Mutex<Arc<ClusterState>>,
     pub(super) durable: AtomicU64,
     pub(super) applied: AtomicU64,
@@ -62,11 +62,11 @@ pub struct State {
     pub(super) alarm_pending: AtomicBool,
     pub(super) next_id: AtomicU64,
     pub(super) runtimes: Mutex<Vec<Runtime>>,
-    pub(super) auth: Auth,
+    pub(super) auth: SharedAuth,
     pub(super) lessor: Lessor,
-    pub(super) hashes: Arc<Hashes>,
+    pub(super) hashes: Arc<CompactionHashes>,
     pub(super) workers: Workers,
-    pub(super) counters: Counters,
+    pub(super) counters: ServerCounters,
     pub(super) features: Vec<(Feature, bool)>,
     pub(super) warn_apply: Duration,
     pub(super) run_state: watch::Sender<RunState>,
@@ -96,9 +96,9 @@ impl State {
         cluster_id: u64,
         term: u64,
         release: Release,
-        store: &Arc<store::Shared>,
-        options: &Options,
-        auth: Auth,
+        store: &Arc<store::SharedStore>,
+        options: &ServerOptions,
+        auth: SharedAuth,
     ) -> Self {
         // As in etcd, a request ID is 16 bits of member ID, 40 bits of milliseconds and a counter
         // byte.
@@ -125,7 +125,7 @@ impl State {
             lessor: Lessor::new(options.lease_checkpoint),
             hashes: Arc::default(),
             workers: Workers::default(),
-            counters: Counters::default(),
+            counters: ServerCounters::default(),
             features: options.features.clone(),
             warn_apply: options.warn_apply,
             run_state: watch::channel(RunState::Serving).0,
@@ -146,7 +146,7 @@ impl State {
         self.next_id.fetch_add(1, Ordering::Relaxed).wrapping_add(1)
     }
 
-    pub(super) fn publish(&self, cluster: Cluster, alarms: Vec<AlarmMember>) {
+    pub(super) fn publish(&self, cluster: AppliedCluster, alarms: Vec<AlarmMember>) {
         let single_voter = cluster.voters().count() < 2;
         self.leaderless.store(!single_voter, Ordering::SeqCst);
         if alarms.iter().any(|alarm| alarm.alarm == AlarmType::Nospace as i32) {
@@ -227,8 +227,8 @@ impl State {
 #[derive(Debug)]
 pub struct AppliedBatch {
     /// The batch's changes, which may be empty. Pass them to the watchers before replying.
-    pub changes: Arc<Changes>,
-    replies: Vec<(Waiter, Result<Outcome, Unanswered>)>,
+    pub changes: Arc<BatchChanges>,
+    replies: Vec<(Waiter, Result<ApplyOutcome, Unanswered>)>,
 }
 
 impl AppliedBatch {
@@ -261,9 +261,9 @@ impl Inbox {
 
 /// Whether a runtime receives every batch that changes keys, or only those with its own replies.
 ///
-/// To miss no change, set the flag before calling [`super::Node::view`]. Every later batch then
-/// arrives in the inbox. Batches that are already in the view may arrive too, so skip those at or
-/// below the view's revision.
+/// To miss no change, set the flag before calling [`super::ServerNode::view`]. Every later batch
+/// then arrives in the inbox. Batches that are already in the view may arrive too, so skip those at
+/// or below the view's revision.
 #[derive(Debug, Clone)]
 pub struct Interest(pub(super) Arc<AtomicBool>);
 

@@ -8,8 +8,8 @@
 //! NOSPACE rejects a put in a nested transaction only since etcd 3.5.33, 3.6.14 and 3.7.1, and a
 //! data directory does not record the patch release.
 
-use super::auth::{Verdict, is_from_ekd};
-use super::{Alarms, Op, Refusal};
+use super::auth::{AuthVerdict, is_from_ekd};
+use super::{Alarms, ApplyRefusal, RequestOperation};
 use crate::format::schema::Version;
 use crate::pb::etcdserverpb::{AlarmType, InternalRaftRequest};
 
@@ -33,7 +33,7 @@ impl AlarmDoubts {
         request: &InternalRaftRequest,
         version: Option<&Version>,
         alarms: &Alarms,
-        verdict: &Verdict,
+        verdict: &AuthVerdict,
     ) -> bool {
         let full = alarms.raised(AlarmType::Nospace);
         let corrupt = alarms.raised(AlarmType::Corrupt);
@@ -42,11 +42,11 @@ impl AlarmDoubts {
             return false;
         }
         let minor = version.map_or(5, |version| version.minor);
-        let op = Op::of(request);
+        let op = RequestOperation::of(request);
         let top_level = alarms.allow(op, false);
         let may_be_unchecked = match top_level {
-            Ok(()) => *verdict == Verdict::Denied,
-            Err(Refusal::NoSpace) => self.overlapped,
+            Ok(()) => *verdict == AuthVerdict::Denied,
+            Err(ApplyRefusal::NoSpace) => self.overlapped,
             Err(_) => true,
         };
         if minor < 6 && may_be_unchecked {

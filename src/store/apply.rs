@@ -10,8 +10,8 @@
 use std::collections::BTreeSet;
 use std::ops::ControlFlow;
 
-use super::view::{View, WalkOutcome};
-use super::writer::{Txn, Writer};
+use super::view::{StoreView, WalkOutcome};
+use super::writer::{StoreWriter, Txn};
 use super::{Error, load};
 use crate::format::mvcc::{End, KeyRange, KeyValue, OutOfRange};
 use crate::format::schema::{Bucket, Row};
@@ -28,7 +28,7 @@ use crate::pb::etcdserverpb::{
 
 /// The reason for which a request is rejected. The messages are etcd's.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
-pub enum Refusal {
+pub enum ApplyRefusal {
     #[error("{}", errors::KEY_NOT_FOUND)]
     KeyNotFound,
     #[error("{}", errors::LEASE_NOT_FOUND)]
@@ -47,10 +47,10 @@ pub enum Refusal {
 
 /// Why a request could not be applied.
 #[derive(Debug, thiserror::Error)]
-pub(crate) enum Failure {
+pub(crate) enum ApplyFailure {
     /// The request was rejected, and nothing changed.
     #[error(transparent)]
-    Refused(#[from] Refusal),
+    Refused(#[from] ApplyRefusal),
     /// The store failed, and the caller must stop applying requests.
     #[error(transparent)]
     Broken(#[from] Error),
@@ -72,7 +72,7 @@ pub enum Applied {
 
 /// The operation of a request in the WAL.
 #[derive(Debug, Clone, Copy)]
-pub(crate) enum Op<'r> {
+pub(crate) enum RequestOperation<'r> {
     Put(&'r PutRequest),
     DeleteRange(&'r DeleteRangeRequest),
     Txn(&'r TxnRequest),
@@ -85,7 +85,7 @@ pub(crate) enum Op<'r> {
     Elsewhere,
 }
 
-impl<'r> Op<'r> {
+impl<'r> RequestOperation<'r> {
     /// Returns the operation in `request`. If several fields are set, the first wins, as in etcd.
     pub(crate) fn of(request: &'r InternalRaftRequest) -> Self {
         None.or(request.put.as_ref().map(Self::Put))
@@ -128,7 +128,7 @@ impl<'r> Op<'r> {
 ///
 /// With `None`, range operations are skipped and their responses stay empty.
 pub(crate) type Ranges<'r> =
-    Option<&'r mut dyn FnMut(&View, &RangeRequest) -> Result<RangeResponse, Error>>;
+    Option<&'r mut dyn FnMut(&StoreView, &RangeRequest) -> Result<RangeResponse, Error>>;
 
 /// etcd's maximum lease TTL, in seconds.
 const MAX_LEASE_TTL: i64 = 9_000_000_000;
@@ -139,7 +139,7 @@ pub(crate) struct Alarms(BTreeSet<(u64, i32)>);
 
 impl Alarms {
     /// Reads the alarms from the database.
-    pub(crate) fn load(view: &View) -> Result<Self, Error> {
+    pub(crate) fn load(view: &StoreView) -> Result<Self, Error> {
         let tx = view.base().tx();
         let mut alarms = BTreeSet::new();
         load::each(tx, Bucket::Alarm, |key, value| {
@@ -163,7 +163,7 @@ impl Alarms {
     ///
     /// As in etcd, activating type NONE does nothing. Activating an active alarm reports it again,
     /// but deactivating an inactive alarm reports nothing.
-    fn apply(&mut self, writer: &mut Writer, request: &AlarmRequest) -> Vec<AlarmMember> {
+    fn apply(&mut self, writer: &mut StoreWriter, request: &AlarmRequest) -> Vec<AlarmMember> {
         use prost::Message;
         let alarm = AlarmMember { member_id: request.member_id, alarm: request.alarm };
         let alarm_id = (request.member_id, request.alarm);
@@ -190,63 +190,70 @@ impl Alarms {
     /// Rejects `op` if an active alarm forbids it.
     ///
     /// If `nested` is true, NOSPACE also applies to puts in nested transactions.
-    pub(super) fn allow(&self, op: Op<'_>, nested: bool) -> Result<(), Refusal> {
+    pub(super) fn allow(&self, op: RequestOperation<'_>, nested: bool) -> Result<(), ApplyRefusal> {
         if self.0.is_empty() {
             return Ok(());
         }
-        let exempt = matches!(op, Op::LeaseCheckpoint(_) | Op::Alarm(_) | Op::Elsewhere);
+        let exempt = matches!(
+            op,
+            RequestOperation::LeaseCheckpoint(_)
+                | RequestOperation::Alarm(_)
+                | RequestOperation::Elsewhere
+        );
         if !exempt && self.raised(AlarmType::Corrupt) {
-            return Err(Refusal::Corrupt);
+            return Err(ApplyRefusal::Corrupt);
         }
         let uses_space = match op {
-            Op::Put(_) | Op::LeaseGrant(_) => true,
-            Op::Txn(txn) => contains_put(txn, nested),
+            RequestOperation::Put(_) | RequestOperation::LeaseGrant(_) => true,
+            RequestOperation::Txn(txn) => contains_put(txn, nested),
             _ => false,
         };
         if uses_space && self.raised(AlarmType::Nospace) {
-            return Err(Refusal::NoSpace);
+            return Err(ApplyRefusal::NoSpace);
         }
         Ok(())
     }
 }
 
-/// Applies a request. Its changes become visible at the next [`Writer::publish`].
+/// Applies a request. Its changes become visible at the next [`StoreWriter::publish`].
 ///
 /// `as_3_6` selects the rules of etcd 3.6 and later, which store lease checkpoints and enforce
 /// NOSPACE in nested transactions.
 ///
 /// # Errors
-/// Fails if the request is rejected or the store fails. See [`Failure`].
+/// Fails if the request is rejected or the store fails. See [`ApplyFailure`].
 pub(crate) fn apply(
-    writer: &mut Writer,
+    writer: &mut StoreWriter,
     alarms: &mut Alarms,
-    op: Op<'_>,
+    op: RequestOperation<'_>,
     ranges: Ranges<'_>,
     as_3_6: bool,
-) -> Result<Applied, Failure> {
+) -> Result<Applied, ApplyFailure> {
     alarms.allow(op, as_3_6)?;
     match op {
-        Op::Put(put) => return self::put(writer, put).map(Applied::Put),
-        Op::DeleteRange(delete) => {
+        RequestOperation::Put(put) => return self::put(writer, put).map(Applied::Put),
+        RequestOperation::DeleteRange(delete) => {
             let mut txn = writer.txn();
             let response = delete_range(&mut txn, delete)?;
             txn.finish();
             return Ok(Applied::DeleteRange(response));
         }
-        Op::Txn(request) => return txn(writer, request, ranges).map(Applied::Txn),
-        Op::Compact(compaction) => writer.compact(compaction.revision).map_err(Refusal::from)?,
-        Op::LeaseGrant(grant) => lease_grant(writer, grant)?,
-        Op::LeaseRevoke(revoke) => {
-            writer.revoke(revoke.id).ok_or(Refusal::LeaseNotFound)?;
+        RequestOperation::Txn(request) => return txn(writer, request, ranges).map(Applied::Txn),
+        RequestOperation::Compact(compaction) => {
+            writer.compact(compaction.revision).map_err(ApplyRefusal::from)?
         }
-        Op::LeaseCheckpoint(checkpoint) => {
+        RequestOperation::LeaseGrant(grant) => lease_grant(writer, grant)?,
+        RequestOperation::LeaseRevoke(revoke) => {
+            writer.revoke(revoke.id).ok_or(ApplyRefusal::LeaseNotFound)?;
+        }
+        RequestOperation::LeaseCheckpoint(checkpoint) => {
             for each in &checkpoint.checkpoints {
                 // As in etcd, a checkpoint for a lease that no longer exists is ignored.
                 writer.checkpoint(each.id, each.remaining_ttl, as_3_6);
             }
         }
-        Op::Alarm(alarm) => return Ok(Applied::Alarm(alarms.apply(writer, alarm))),
-        Op::Elsewhere => return Ok(Applied::Elsewhere),
+        RequestOperation::Alarm(alarm) => return Ok(Applied::Alarm(alarms.apply(writer, alarm))),
+        RequestOperation::Elsewhere => return Ok(Applied::Elsewhere),
     }
     Ok(Applied::Done)
 }
@@ -263,23 +270,26 @@ fn contains_put(txn: &TxnRequest, nested: bool) -> bool {
 }
 
 /// Rejects a grant with an ID of 0 or too large a TTL. Neither check needs the store.
-pub(crate) fn check_grant(grant: &LeaseGrantRequest) -> Result<(), Refusal> {
+pub(crate) fn check_grant(grant: &LeaseGrantRequest) -> Result<(), ApplyRefusal> {
     if grant.id == 0 {
-        return Err(Refusal::LeaseNotFound);
+        return Err(ApplyRefusal::LeaseNotFound);
     }
-    if grant.ttl > MAX_LEASE_TTL { Err(Refusal::LeaseTtl) } else { Ok(()) }
+    if grant.ttl > MAX_LEASE_TTL { Err(ApplyRefusal::LeaseTtl) } else { Ok(()) }
 }
 
-fn lease_grant(writer: &mut Writer, grant: &LeaseGrantRequest) -> Result<(), Refusal> {
+fn lease_grant(writer: &mut StoreWriter, grant: &LeaseGrantRequest) -> Result<(), ApplyRefusal> {
     check_grant(grant)?;
-    if writer.grant(grant.id, grant.ttl) { Ok(()) } else { Err(Refusal::LeaseExists) }
+    if writer.grant(grant.id, grant.ttl) { Ok(()) } else { Err(ApplyRefusal::LeaseExists) }
 }
 
 /// Applies a put as its own transaction.
-pub(crate) fn put(writer: &mut Writer, request: &PutRequest) -> Result<PutResponse, Failure> {
+pub(crate) fn put(
+    writer: &mut StoreWriter,
+    request: &PutRequest,
+) -> Result<PutResponse, ApplyFailure> {
     let mut txn = writer.txn();
     if request.lease != 0 && txn.leases().get(request.lease).is_none() {
-        return Err(Refusal::LeaseNotFound.into());
+        return Err(ApplyRefusal::LeaseNotFound.into());
     }
     let response = put_in_txn(&mut txn, request)?;
     txn.finish();
@@ -287,7 +297,7 @@ pub(crate) fn put(writer: &mut Writer, request: &PutRequest) -> Result<PutRespon
 }
 
 /// Applies a put within `txn`. The caller must check that the lease exists.
-fn put_in_txn(txn: &mut Txn<'_>, request: &PutRequest) -> Result<PutResponse, Failure> {
+fn put_in_txn(txn: &mut Txn<'_>, request: &PutRequest) -> Result<PutResponse, ApplyFailure> {
     let reuses_previous = request.ignore_value || request.ignore_lease;
     if !reuses_previous && !request.prev_kv {
         txn.put(&request.key, &request.value, request.lease);
@@ -297,7 +307,7 @@ fn put_in_txn(txn: &mut Txn<'_>, request: &PutRequest) -> Result<PutResponse, Fa
     let mut value = &request.value;
     let mut lease = request.lease;
     match &before {
-        None if reuses_previous => return Err(Refusal::KeyNotFound.into()),
+        None if reuses_previous => return Err(ApplyRefusal::KeyNotFound.into()),
         Some(before) => {
             if request.ignore_value {
                 value = &before.value;
@@ -341,21 +351,21 @@ fn chosen_ops(request: &TxnRequest, succeeded: bool) -> &[RequestOp] {
 
 /// Applies a transaction.
 pub(crate) fn txn(
-    writer: &mut Writer,
+    writer: &mut StoreWriter,
     request: &TxnRequest,
     mut ranges: Ranges<'_>,
-) -> Result<TxnResponse, Failure> {
+) -> Result<TxnResponse, ApplyFailure> {
     let mut txn = writer.txn();
     let branches = choose_branches(&txn, request)?;
     check(&txn, request, &branches, &mut None)?;
     let outcome = run(&mut txn, request, &branches, &mut ranges);
     let response = outcome.map_err(|failure| match failure {
         // The transaction is partly applied and cannot be rolled back, so the store must stop.
-        Failure::Refused(refusal) => {
+        ApplyFailure::Refused(refusal) => {
             let reason = format!("a transaction failed after its first write: {refusal}");
-            Failure::Broken(Error::Stopped { reason })
+            ApplyFailure::Broken(Error::Stopped { reason })
         }
-        broken @ Failure::Broken(_) => broken,
+        broken @ ApplyFailure::Broken(_) => broken,
     })?;
     txn.finish();
     Ok(response)
@@ -387,7 +397,7 @@ fn holds(txn: &Txn<'_>, compare: &Compare) -> Result<bool, Error> {
     Ok(one.unwrap_or_else(|| compare_missing_key(compare)))
 }
 
-fn all_hold(view: &View, compare: &Compare) -> Result<bool, Error> {
+fn all_hold(view: &StoreView, compare: &Compare) -> Result<bool, Error> {
     let mut comparing = Comparing::begin(compare);
     loop {
         if let Some(holds) = comparing.step(view, usize::MAX)? {
@@ -411,7 +421,11 @@ impl<'c> Comparing<'c> {
     }
 
     /// Compares up to `max_keys` more keys. Returns the result, or `None` if keys remain.
-    pub(crate) fn step(&mut self, view: &View, max_keys: usize) -> Result<Option<bool>, Error> {
+    pub(crate) fn step(
+        &mut self,
+        view: &StoreView,
+        max_keys: usize,
+    ) -> Result<Option<bool>, Error> {
         let compare = self.compare;
         let start = std::mem::take(&mut self.next);
         let end = KeyRange::new(&compare.key, &compare.range_end).end;
@@ -500,18 +514,18 @@ fn check<'r>(
     request: &'r TxnRequest,
     branches: &Branches,
     deleted_from: &mut Option<&'r [u8]>,
-) -> Result<(), Failure> {
+) -> Result<(), ApplyFailure> {
     let mut nested = branches.nested.iter();
     for op in chosen_ops(request, branches.succeeded) {
         match &op.request {
             Some(Request::RequestPut(put)) => {
                 if put.lease != 0 && txn.leases().get(put.lease).is_none() {
-                    return Err(Refusal::LeaseNotFound.into());
+                    return Err(ApplyRefusal::LeaseNotFound.into());
                 }
                 let reuses_previous = put.ignore_value || put.ignore_lease;
                 let deleted = deleted_from.is_some_and(|from| from <= &put.key[..]);
                 if reuses_previous && (deleted || txn.record(&put.key, |_| ())?.is_none()) {
-                    return Err(Refusal::KeyNotFound.into());
+                    return Err(ApplyRefusal::KeyNotFound.into());
                 }
             }
             Some(Request::RequestDeleteRange(delete)) if delete.range().end == End::Open => {
@@ -520,10 +534,10 @@ fn check<'r>(
             }
             Some(Request::RequestRange(range)) if range.revision != 0 => {
                 if range.revision > txn.revision() {
-                    return Err(Refusal::from(OutOfRange::Future).into());
+                    return Err(ApplyRefusal::from(OutOfRange::Future).into());
                 }
                 if range.revision < txn.compacted() {
-                    return Err(Refusal::from(OutOfRange::Compacted).into());
+                    return Err(ApplyRefusal::from(OutOfRange::Compacted).into());
                 }
             }
             Some(Request::RequestTxn(nested_txn)) => {
@@ -542,7 +556,7 @@ fn run(
     request: &TxnRequest,
     branches: &Branches,
     ranges: &mut Ranges<'_>,
-) -> Result<TxnResponse, Failure> {
+) -> Result<TxnResponse, ApplyFailure> {
     let mut response = TxnResponse { succeeded: branches.succeeded, ..TxnResponse::default() };
     let mut nested = branches.nested.iter();
     // As in etcd, each operation's header has only a revision. Nested transactions report 0.

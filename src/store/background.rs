@@ -8,11 +8,11 @@ use std::thread::JoinHandle;
 use std::time::{Duration, Instant};
 
 use super::Error;
-use super::committer::{Committer, Defrag, Job};
+use super::committer::{CommitJob, Committer, Defrag};
 use crate::base::disk::Storage;
 
 enum Command {
-    Job(Job),
+    Job(CommitJob),
     /// Starts a defragmentation, and sends the result when it ends.
     Defrag(Arc<dyn Storage>, ResultSender),
     Stop,
@@ -72,7 +72,7 @@ impl Background {
     }
 
     /// Queues a job. See [`Commits::hand`].
-    pub fn hand(&self, job: Job) -> Result<(), Error> {
+    pub fn hand(&self, job: CommitJob) -> Result<(), Error> {
         self.commits.hand(job)
     }
 
@@ -96,11 +96,12 @@ impl Background {
 }
 
 impl Commits {
-    /// Queues a job. [`super::Writer::freeze`] creates no other job until this one is committed.
+    /// Queues a job. [`super::StoreWriter::freeze`] creates no other job until this one is
+    /// committed.
     ///
     /// # Errors
     /// Fails if the thread has exited.
-    pub(crate) fn hand(&self, job: Job) -> Result<(), Error> {
+    pub(crate) fn hand(&self, job: CommitJob) -> Result<(), Error> {
         self.commands.send(Command::Job(job)).map_err(|_| self.stop_reason())
     }
 

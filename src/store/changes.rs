@@ -10,12 +10,12 @@
 use std::ops::ControlFlow;
 
 use super::Error;
-use super::view::{RowsSnapshot, View};
+use super::view::{RowsSnapshot, StoreView};
 use crate::format::mvcc::{Revision, RowKey};
 
 /// A put or a deletion of one key.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Change<'v> {
+pub struct StoreChange<'v> {
     pub revision: Revision,
     /// Whether the key was deleted. If so, `record` contains only the key.
     pub tombstone: bool,
@@ -23,19 +23,19 @@ pub struct Change<'v> {
     pub record: &'v [u8],
 }
 
-impl View {
+impl StoreView {
     /// Visits each row at or after main revision `from`, in order, until `visit` breaks.
     ///
-    /// Rows that compaction deleted are not visited. If `from` is at least [`View::compacted`],
-    /// rows are missing in only one case: a key changed several times in the compacted revision
-    /// itself, and compaction kept only the last of those changes.
+    /// Rows that compaction deleted are not visited. If `from` is at least
+    /// [`StoreView::compacted`], rows are missing in only one case: a key changed several times in
+    /// the compacted revision itself, and compaction kept only the last of those changes.
     ///
     /// # Errors
     /// Fails if the database cannot be read or `visit` returns an error.
     pub fn changes(
         &self,
         from: i64,
-        mut visit: impl FnMut(Change<'_>) -> Result<ControlFlow<()>, Error>,
+        mut visit: impl FnMut(StoreChange<'_>) -> Result<ControlFlow<()>, Error>,
     ) -> Result<(), Error> {
         let from = from.max(0);
         let memory = [self.frozen.as_ref(), Some(&self.active)];
@@ -47,7 +47,7 @@ impl View {
         for buffer in memory.into_iter().flatten() {
             for at in buffer.rows.first_of(buffer.length, from)..buffer.length {
                 let Some(row) = buffer.rows.get(at) else { break };
-                let change = Change {
+                let change = StoreChange {
                     revision: Revision::new(row.id.main, row.id.sub.into()),
                     tombstone: row.id.tombstone,
                     record: &row.value,
@@ -63,11 +63,11 @@ impl View {
     fn base_changes(
         &self,
         from: i64,
-        visit: &mut impl FnMut(Change<'_>) -> Result<ControlFlow<()>, Error>,
+        visit: &mut impl FnMut(StoreChange<'_>) -> Result<ControlFlow<()>, Error>,
     ) -> Result<ControlFlow<()>, Error> {
         self.base_rows(&Revision::new(from, 0).encode(), |row, entry| {
             let RowKey { revision, tombstone } = row;
-            visit(Change { revision, tombstone, record: entry.value })
+            visit(StoreChange { revision, tombstone, record: entry.value })
         })
     }
 }

@@ -16,25 +16,25 @@ use std::sync::{Arc, PoisonError};
 use std::time::Instant;
 
 use super::history::RowId;
-use super::pace::Pace;
-use super::view::{RowsSnapshot, View, tombstone_key};
+use super::pace::BatchLimits;
+use super::view::{RowsSnapshot, StoreView, tombstone_key};
 use super::writer::OtherRows;
-use super::{Error, Shared};
+use super::{Error, SharedStore};
 use crate::base::disk::{Handle, Lock, Open, Storage, parent_of, with_suffix};
-use crate::format::bolt::{Bulk, Db, Options, Snapshot, WriteTx};
+use crate::format::bolt::{BulkBuilder, CommitSnapshot, Db, Options, WriteTx};
 use crate::format::mvcc::{KeyValue, Revision};
 use crate::format::schema::{Bucket, keys};
 
 /// The changes that one commit writes to the database.
 #[derive(Debug)]
-pub struct Job {
+pub struct CommitJob {
     pub(super) rows: RowsSnapshot,
     pub(super) other_rows: OtherRows,
     pub(super) applied: (u64, u64),
     pub(super) compaction: Option<i64>,
 }
 
-impl Job {}
+impl CommitJob {}
 
 #[derive(Debug)]
 struct Compaction {
@@ -50,11 +50,11 @@ struct Compaction {
 #[derive(Debug)]
 pub struct Committer {
     pub(super) db: Db,
-    pub(super) shared: Arc<Shared>,
+    pub(super) shared: Arc<SharedStore>,
     /// The revisions of the compactions that are scheduled but not started.
     pub(super) scheduled: VecDeque<i64>,
     compaction: Option<Compaction>,
-    pub(super) pace: Pace,
+    pub(super) pace: BatchLimits,
     /// During a defragmentation, the bucket and key of each row that changed since the copy began.
     changed: Option<BTreeSet<(Vec<u8>, Vec<u8>)>>,
     /// Whether to store the term with the consistent index, as etcd 3.5 and later do.
@@ -65,13 +65,13 @@ pub struct Committer {
 }
 
 impl Committer {
-    pub(super) fn new(db: Db, shared: Arc<Shared>, options: Options) -> Self {
+    pub(super) fn new(db: Db, shared: Arc<SharedStore>, options: Options) -> Self {
         Self {
             db,
             shared,
             scheduled: VecDeque::new(),
             compaction: None,
-            pace: Pace::default(),
+            pace: BatchLimits::default(),
             changed: None,
             stores_term: true,
             applied: (0, 0),
@@ -85,7 +85,7 @@ impl Committer {
     }
 
     /// Commits a job durably, and publishes a view that reads the job's rows from the database.
-    pub fn commit(&mut self, job: Job) -> Result<(), Error> {
+    pub fn commit(&mut self, job: CommitJob) -> Result<(), Error> {
         let mut tx = self.db.begin()?;
         let key = tx.bucket_or_create(Bucket::Key.name().as_bytes())?;
         // Rows are only appended to this bucket, so its pages can be nearly full.
@@ -127,7 +127,7 @@ impl Committer {
         self.applied = job.applied;
         let base = Arc::new(self.db.snapshot()?);
         self.shared.set_sizes(self.db.sizes());
-        self.shared.publish(|current| View { frozen: None, base, ..current.clone() });
+        self.shared.publish(|current| StoreView { frozen: None, base, ..current.clone() });
         // Schedule the compaction only now, because it must not delete rows before
         // `scheduledCompactRev` is durable.
         self.scheduled.extend(job.compaction);
@@ -142,7 +142,7 @@ impl Committer {
     }
 
     /// Sets the size of compaction batches and the delay between them.
-    pub fn set_pace(&mut self, pace: Pace) {
+    pub fn set_pace(&mut self, pace: BatchLimits) {
         self.pace = pace;
     }
 
@@ -196,7 +196,7 @@ impl Committer {
         tx.commit()?;
         let base = Arc::new(self.db.snapshot()?);
         self.shared.set_sizes(self.db.sizes());
-        self.shared.publish(|current| View { base, ..current.clone() });
+        self.shared.publish(|current| StoreView { base, ..current.clone() });
         self.shared.dead.lock().unwrap_or_else(PoisonError::into_inner).extend(deleted_tombstones);
         self.shared.compactions.deleted(count);
         self.shared.compactions.pauses.record(started.elapsed());
@@ -315,7 +315,7 @@ impl Committer {
         base.forget();
         self.db = new;
         self.shared.set_sizes(self.db.sizes());
-        self.shared.publish(|current| View { base, ..current.clone() });
+        self.shared.publish(|current| StoreView { base, ..current.clone() });
         Ok(())
     }
 }
@@ -326,14 +326,14 @@ pub struct Defrag {
     storage: Arc<dyn Storage>,
     path: PathBuf,
     file: Arc<dyn Handle>,
-    snapshot: Snapshot,
+    snapshot: CommitSnapshot,
     page_size: u32,
 }
 
 impl Defrag {
     /// Copies all buckets of the pinned snapshot, in bounded memory.
     pub fn copy(&self) -> Result<(), Error> {
-        let mut bulk = Bulk::new(Arc::clone(&self.file), self.page_size);
+        let mut bulk = BulkBuilder::new(Arc::clone(&self.file), self.page_size);
         let tx = self.snapshot.tx();
         bulk.copy(tx)?;
         bulk.finish_as_database(tx.meta().txid)?;

@@ -14,7 +14,7 @@ use std::sync::{Mutex, PoisonError};
 use super::history::Lookup;
 use super::index::Entry;
 use super::view::MAX_BATCH_KEYS;
-use super::{Error, View};
+use super::{Error, StoreView};
 use crate::format::mvcc::{End, KeyRange, OutOfRange};
 
 /// The number of concurrent listings whose counts are remembered.
@@ -72,7 +72,7 @@ pub struct Counting {
 
 impl Counting {
     /// Starts counting the keys of `range` at revision `at`, which `view` must be able to read.
-    pub fn begin(view: &View, range: KeyRange<'_>, at: i64) -> Self {
+    pub fn begin(view: &StoreView, range: KeyRange<'_>, at: i64) -> Self {
         let mut counting = Self { at, count: 0, earlier: None, is_costly: false, next: None };
         if at < view.revision {
             if range.end != End::One
@@ -99,7 +99,7 @@ impl Counting {
     ///
     /// # Errors
     /// Fails if the revision was compacted in the meantime.
-    pub fn step(&mut self, view: &View, range: KeyRange<'_>) -> Result<bool, Error> {
+    pub fn step(&mut self, view: &StoreView, range: KeyRange<'_>) -> Result<bool, Error> {
         let Some(start) = self.next.take() else { return Ok(true) };
         let changed = self.changed_keys(view, &start, range);
         let history = view.history.read().unwrap_or_else(PoisonError::into_inner);
@@ -134,7 +134,7 @@ impl Counting {
     /// Returns the next batch of the counted keys that changed after the revision.
     fn changed_keys<'v>(
         &self,
-        view: &'v View,
+        view: &'v StoreView,
         start: &[u8],
         range: KeyRange<'v>,
     ) -> Vec<(&'v [u8], Entry)> {

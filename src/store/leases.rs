@@ -15,13 +15,14 @@ pub struct Lease {
 
 /// All leases, with an index from each attached key to its lease.
 #[derive(Debug, Clone, Default)]
-pub struct Leases {
+pub struct StoreLeases {
     by_id: BTreeMap<i64, Lease>,
     of_key: HashMap<Box<[u8]>, i64>,
 }
 
-impl Leases {
-    /// Creates a `Leases` that holds only lease `id` with `key` attached, for a permission check.
+impl StoreLeases {
+    /// Creates a `StoreLeases` that holds only lease `id` with `key` attached, for a permission
+    /// check.
     pub(crate) fn with_key(id: i64, key: &[u8]) -> Self {
         let mut leases = Self::default();
         leases.grant(id, 0, 0);
@@ -91,7 +92,7 @@ mod tests {
 
     #[test]
     fn key_is_attached_to_at_most_one_lease() {
-        let mut leases = Leases::default();
+        let mut leases = StoreLeases::default();
         assert!(leases.grant(1, 60, 0) && leases.grant(2, 60, 0) && !leases.grant(2, 5, 0));
         assert!(leases.attach(b"a", 0));
         assert!(leases.attach(b"a", 1) && leases.attach(b"a", 1) && leases.attach(b"b", 1));

@@ -7,20 +7,20 @@ use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, RwLock};
 
 use super::committer::Committer;
-use super::leases::Leases;
-use super::pace::Pace;
+use super::leases::StoreLeases;
+use super::pace::BatchLimits;
 use super::rows::Rows;
-use super::view::{RowsSnapshot, View};
-use super::writer::Writer;
-use super::{Error, Shared};
+use super::view::{RowsSnapshot, StoreView};
+use super::writer::StoreWriter;
+use super::{Error, SharedStore};
 use crate::format::bolt::{Db, Options, Tx};
 use crate::format::mvcc::Revision;
 use crate::format::schema::{self, Bucket, Row};
 
 /// A loaded store, ready for writes.
 #[derive(Debug)]
-pub struct Loaded {
-    pub writer: Writer,
+pub struct LoadedStore {
+    pub writer: StoreWriter,
     pub committer: Committer,
     /// The contents of the `meta` bucket.
     pub meta: schema::Meta,
@@ -32,11 +32,11 @@ pub struct Loaded {
 ///
 /// # Errors
 /// Fails if the database is corrupt or contains malformed rows.
-pub fn load(mut db: Db, options: Options) -> Result<Loaded, Error> {
+pub fn load(mut db: Db, options: Options) -> Result<LoadedStore, Error> {
     let base = Arc::new(db.snapshot()?);
     let tx = base.tx();
     let meta = read_meta(tx)?;
-    let mut leases = Leases::default();
+    let mut leases = StoreLeases::default();
     each_row(tx, Bucket::Lease, |row| {
         if let Row::Lease(lease) = row {
             leases.grant(lease.id, lease.ttl, lease.remaining_ttl);
@@ -66,7 +66,7 @@ pub fn load(mut db: Db, options: Options) -> Result<Loaded, Error> {
     }
     let history = Arc::new(RwLock::new(history));
     let rows = Arc::new(Rows::default());
-    let view = View {
+    let view = StoreView {
         revision: bounds.current,
         compacted: bounds.compact,
         index: index.clone(),
@@ -77,7 +77,7 @@ pub fn load(mut db: Db, options: Options) -> Result<Loaded, Error> {
         recent_counts: Arc::default(),
     };
     let finished = meta.finished_compact.map_or(-1, |mark| mark.revision.main);
-    let shared = Arc::new(Shared {
+    let shared = Arc::new(SharedStore {
         view: Mutex::new(Arc::new(view)),
         dead: Mutex::default(),
         sizes: Default::default(),
@@ -87,7 +87,7 @@ pub fn load(mut db: Db, options: Options) -> Result<Loaded, Error> {
     });
     shared.set_sizes(db.sizes());
     let applied = (meta.consistent_index.unwrap_or(0), meta.term.unwrap_or(0));
-    let writer = Writer {
+    let writer = StoreWriter {
         shared: Arc::clone(&shared),
         index,
         history,
@@ -102,14 +102,14 @@ pub fn load(mut db: Db, options: Options) -> Result<Loaded, Error> {
         scratch: Vec::new(),
         published: 0,
         min_lease_ttl: 0,
-        pace: Pace::default(),
+        pace: BatchLimits::default(),
     };
     let mut committer = Committer::new(db, shared, options);
     committer.applied = applied;
     if bounds.compact > finished {
         committer.scheduled.push_back(bounds.compact);
     }
-    Ok(Loaded { writer, committer, meta, warnings })
+    Ok(LoadedStore { writer, committer, meta, warnings })
 }
 
 /// Decodes each row of a bucket and passes it to `visit`.

@@ -10,15 +10,15 @@
 //!                                      v
 //!                            readers, which clone one Arc
 //! ```
-//! Only [`Writer`] changes the key space, and only [`Committer`] changes the file. Readers see a
-//! change once its batch is published as a [`View`]. A later [`Job`] commits the change to the
-//! file. Until then the WAL holds the change, so a crash loses nothing. [`replay()`] applies the
-//! WAL entries that the file lacks, without a server.
+//! Only [`StoreWriter`] changes the key space, and only [`Committer`] changes the file. Readers see
+//! a change once its batch is published as a [`StoreView`]. A later [`CommitJob`] commits the
+//! change to the file. Until then the WAL holds the change, so a crash loses nothing. [`replay()`]
+//! applies the WAL entries that the file lacks, without a server.
 //!
 //! A row is one key-value pair of a database bucket. Each put or deletion of a user key adds a row
 //! to the `key` bucket.
 //!
-//! `Writer` and `Committer` start no threads, and `Writer` takes the time as a parameter.
+//! `StoreWriter` and `Committer` start no threads, and `StoreWriter` takes the time as a parameter.
 //! [`Background`] runs the committer on a thread.
 //!
 //! # Invariants
@@ -64,32 +64,34 @@ mod writer;
 pub(crate) use crate::format::mvcc::{End, KeyRange};
 pub(crate) use alarm_doubts::AlarmDoubts;
 pub use apply::Applied;
-pub(crate) use apply::{Alarms, Comparing, Failure, Op, Ranges, Refusal, apply};
+pub(crate) use apply::{
+    Alarms, ApplyFailure, ApplyRefusal, Comparing, Ranges, RequestOperation, apply,
+};
 pub(crate) use apply::{check_grant, compare_missing_key, compare_record};
 pub use background::Background;
 pub(crate) use background::Commits;
-pub use changes::Change;
+pub use changes::StoreChange;
 pub(crate) use committer::Committer;
-pub use committer::{Defrag, Job};
+pub use committer::{CommitJob, Defrag};
 pub(crate) use compactions::Compactions;
 pub use counting::Counting;
 pub(crate) use durations::Durations;
 pub use error::Error;
-pub(crate) use leases::{Lease, Leases};
+pub(crate) use leases::{Lease, StoreLeases};
 pub(crate) use load::each as each_in_bucket;
 pub(crate) use load::read_meta;
-pub use load::{Loaded, each_row, load};
+pub use load::{LoadedStore, each_row, load};
 pub(crate) use overlay::Overlay;
-pub use pace::Pace;
+pub use pace::BatchLimits;
 pub(crate) use published::PublishedRows;
-pub(crate) use shared::Shared;
+pub(crate) use shared::SharedStore;
 pub(crate) use view::RangeSummary;
-pub use view::{RangeItem, View, WalkOutcome};
-pub(crate) use wal_replay::Replayed;
+pub use view::{RangeItem, StoreView, WalkOutcome};
+pub(crate) use wal_replay::ReplayedStore;
 pub(crate) use wal_replay::admission::WalAdmission;
 pub(crate) use wal_replay::replay_onto;
 pub(crate) use wal_replay::replayer::Replayer;
 pub(crate) use wal_replay::uncommitted::{ReplayEnd, UncommittedWrites};
 pub use wal_replay::{ReplayError, ReplayOptions, replay};
 pub(crate) use writer::BATCH_BYTES;
-pub use writer::Writer;
+pub use writer::StoreWriter;

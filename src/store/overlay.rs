@@ -185,12 +185,12 @@ impl Handle for Overlay {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::base::disk::Memory;
+    use crate::base::disk::MemoryImage;
 
     #[test]
     fn writes_are_visible_but_do_not_modify_the_file() {
         let content: Vec<u8> = (0..10_000u32).map(|at| at.to_le_bytes()[0]).collect();
-        let file = Arc::new(Memory { name: "db".into(), content: content.clone() });
+        let file = Arc::new(MemoryImage { name: "db".into(), content: content.clone() });
         let overlay = Overlay::new(Arc::clone(&file) as Arc<dyn Image>);
         overlay.write_at(b"hello", 4094).unwrap();
         overlay.set_length(20_000).unwrap();

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 /// The batch limits for commits and compactions.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Pace {
+pub struct BatchLimits {
     /// The number of pending rows that triggers a commit (`--backend-batch-limit`).
     pub rows: usize,
     /// The age of the oldest pending change that triggers a commit (`--backend-batch-interval`).
@@ -15,7 +15,7 @@ pub struct Pace {
     pub compact_pause: Duration,
 }
 
-impl Default for Pace {
+impl Default for BatchLimits {
     /// Returns etcd's defaults.
     fn default() -> Self {
         Self {

@@ -5,7 +5,8 @@ use std::sync::Arc;
 
 use super::rows::Rows;
 
-/// The rows that one [`Writer::publish`](super::Writer::publish) call added, in revision order.
+/// The rows that one [`StoreWriter::publish`](super::StoreWriter::publish) call added, in revision
+/// order.
 ///
 /// Cloning is cheap. Drop the value soon, because it keeps the whole row buffer alive.
 #[derive(Clone)]

@@ -3,12 +3,12 @@
 use std::sync::atomic::{AtomicI64, AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, PoisonError};
 
-use super::{Compactions, Durations, View, history};
+use super::{Compactions, Durations, StoreView, history};
 
 /// The current view and the store's statistics, shared by all threads.
 #[derive(Debug)]
-pub struct Shared {
-    pub(super) view: Mutex<Arc<View>>,
+pub struct SharedStore {
+    pub(super) view: Mutex<Arc<StoreView>>,
     /// Tombstones that compaction deleted. The writer has yet to remove their keys from the index.
     pub(super) dead: Mutex<Vec<(Box<[u8]>, history::RowId)>>,
     /// The total size and the size in use at the last commit, in bytes.
@@ -18,7 +18,7 @@ pub struct Shared {
     pub(super) compactions: Compactions,
 }
 
-impl Shared {
+impl SharedStore {
     /// Returns the histogram of commit durations, which has the same buckets as etcd's.
     pub(crate) fn commit_durations(&self) -> &Durations {
         &self.commits
@@ -30,7 +30,7 @@ impl Shared {
     }
 
     /// Returns the most recently published view.
-    pub fn view(&self) -> Arc<View> {
+    pub fn view(&self) -> Arc<StoreView> {
         Arc::clone(&self.view.lock().unwrap_or_else(PoisonError::into_inner))
     }
 
@@ -51,7 +51,7 @@ impl Shared {
     }
 
     /// Replaces the current view with the result of calling `change` on it.
-    pub(super) fn publish(&self, change: impl FnOnce(&View) -> View) {
+    pub(super) fn publish(&self, change: impl FnOnce(&StoreView) -> StoreView) {
         let mut slot = self.view.lock().unwrap_or_else(PoisonError::into_inner);
         let new = Arc::new(change(&slot));
         let old = std::mem::replace(&mut *slot, new);

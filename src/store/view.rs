@@ -20,7 +20,7 @@ use super::counting::{Counting, RecentCounts};
 use super::history::{History, Lookup, RowId};
 use super::index::{Entry, Index};
 use super::rows::Rows;
-use crate::format::bolt::{self, Snapshot};
+use crate::format::bolt::{self, CommitSnapshot};
 use crate::format::mvcc::{Bounds, End, HashKv, KeyRange, KeyValue, OutOfRange, Revision, RowKey};
 use crate::format::schema;
 
@@ -40,23 +40,23 @@ impl RowsSnapshot {
 
 /// An immutable snapshot of the key space.
 #[derive(Debug, Clone)]
-pub struct View {
+pub struct StoreView {
     pub(super) revision: i64,
     pub(super) compacted: i64,
     pub(super) index: Index,
     pub(super) active: RowsSnapshot,
     pub(super) frozen: Option<RowsSnapshot>,
-    pub(super) base: Arc<Snapshot>,
+    pub(super) base: Arc<CommitSnapshot>,
     pub(super) history: Arc<RwLock<History>>,
     pub(super) recent_counts: Arc<RecentCounts>,
 }
 
-/// A key from [`View::range`] or [`View::walk`]. Its value is read only on demand.
+/// A key from [`StoreView::range`] or [`StoreView::walk`]. Its value is read only on demand.
 #[derive(Debug, Clone, Copy)]
 pub struct RangeItem<'v> {
     pub key: &'v [u8],
     pub modified: Revision,
-    view: &'v View,
+    view: &'v StoreView,
     /// The encoded row if it is uncommitted, or `None` if it is in the database.
     memory: Option<&'v [u8]>,
 }
@@ -80,7 +80,7 @@ impl RangeItem<'_> {
     }
 }
 
-/// The totals of a [`View::range`] call.
+/// The totals of a [`StoreView::range`] call.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct RangeSummary {
     /// The number of keys in the range, including those that were not visited.
@@ -96,7 +96,7 @@ const FIRST_BATCH_KEYS: usize = 16;
 /// A walk at an older revision pauses after examining this many keys, which takes 1 to 2 ms.
 const PAUSE_AFTER_KEYS: usize = 8192;
 
-/// Why [`View::walk`] returned.
+/// Why [`StoreView::walk`] returned.
 #[derive(Debug, PartialEq, Eq)]
 pub enum WalkOutcome {
     /// All keys were visited.
@@ -107,7 +107,7 @@ pub enum WalkOutcome {
     Paused(Vec<u8>),
 }
 
-impl View {
+impl StoreView {
     /// Returns the revision of the newest change in this view.
     pub fn revision(&self) -> i64 {
         self.revision
@@ -124,7 +124,7 @@ impl View {
     }
 
     /// Returns the database snapshot, which holds what was committed when the view was created.
-    pub fn base(&self) -> &Arc<Snapshot> {
+    pub fn base(&self) -> &Arc<CommitSnapshot> {
         &self.base
     }
 
@@ -172,7 +172,8 @@ impl View {
         Ok(RangeSummary { count, more: count > visited })
     }
 
-    /// Like [`View::range`], but does not count the keys, so a long range can be read in parts.
+    /// Like [`StoreView::range`], but does not count the keys, so a long range can be read in
+    /// parts.
     ///
     /// At an older revision, the walk pauses after examining a bounded number of keys, even if none
     /// of them existed at that revision.

@@ -28,10 +28,10 @@ use std::time::Duration;
 
 use prost::DecodeError;
 
-use self::tail::Tail;
+use self::tail::WalTail;
 use self::uncommitted::{ReplayEnd, UncommittedWrites};
-use super::load::{self, Loaded};
-use super::view::View;
+use super::load::{self, LoadedStore};
+use super::view::StoreView;
 use super::{Error, KeyRange, Overlay, Replayer};
 use crate::base::disk::{self, Corrupt, Handle, Image, Lockable, Mapped, Positioned, Window};
 use crate::format::bolt::{Db, Options};
@@ -97,10 +97,10 @@ impl From<wal::Error> for ReplayError {
 }
 
 /// The result of replaying a data directory.
-pub struct Replayed {
+pub struct ReplayedStore {
     /// The database with the replayed entries applied, readable like any database file.
     pub image: Arc<dyn Window>,
-    pub view: Arc<View>,
+    pub view: Arc<StoreView>,
     /// The consistent index before the replay.
     pub from: u64,
     /// The index of the last replayed entry.
@@ -129,10 +129,10 @@ pub struct Replayed {
     _locked: Option<Lockable>,
 }
 
-impl fmt::Debug for Replayed {
+impl fmt::Debug for ReplayedStore {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let Self { from, to, applied, refused, uncommitted, voters, warnings, .. } = self;
-        f.debug_struct("Replayed")
+        f.debug_struct("ReplayedStore")
             .field("file", &self.image.path())
             .field("entries", &(from, to))
             .field("applied", applied)
@@ -165,7 +165,7 @@ pub fn replay(
     path: &Path,
     wal: Option<&Path>,
     options: ReplayOptions,
-) -> Result<Replayed, ReplayError> {
+) -> Result<ReplayedStore, ReplayError> {
     replay_onto(&DataDir::open(path)?.with_wal_in(wal), None, options, ReplayEnd::Committed)
 }
 
@@ -175,7 +175,7 @@ pub(crate) fn replay_onto(
     database: Option<Arc<dyn Image>>,
     options: ReplayOptions,
     end: ReplayEnd,
-) -> Result<Replayed, ReplayError> {
+) -> Result<ReplayedStore, ReplayError> {
     let access = if options.no_mmap { Access::Positioned } else { Access::Mapped };
     let wal = open_wal(directory, access)?;
     let snapshots = with_wal_position(&wal, wal::valid_snapshots(&wal), Start::default())?;
@@ -219,8 +219,8 @@ pub(crate) fn replay_onto(
     let begin = begin.unwrap_or_default();
     let start = Start { index: begin.index, term: begin.term };
     let summary = with_wal_position(&wal, wal::read_all(&wal, start), start)?;
-    let tail = Tail::check(directory, &wal, &summary, live)?;
-    if let Tail::Torn(message) | Tail::Corrupt(message) = &tail {
+    let tail = WalTail::check(directory, &wal, &summary, live)?;
+    if let WalTail::Torn(message) | WalTail::Corrupt(message) = &tail {
         loaded.warnings.push(message.clone());
     }
     let last = summary.last_index.unwrap_or(0).max(start.index);
@@ -252,7 +252,7 @@ pub(crate) fn replay_onto(
         loaded.warnings.push(format!("WAL entry {index}: {ambiguity}"));
     }
     let view = loaded.writer.shared().view();
-    Ok(Replayed {
+    Ok(ReplayedStore {
         image: overlay.window(0)?,
         view,
         from,
@@ -267,7 +267,7 @@ pub(crate) fn replay_onto(
         warnings: loaded.warnings,
         last,
         uncommitted_writes,
-        corruption: if let Tail::Corrupt(message) = tail { Some(message) } else { None },
+        corruption: if let WalTail::Corrupt(message) = tail { Some(message) } else { None },
         _locked: locked,
     })
 }
@@ -308,7 +308,7 @@ fn open_wal(directory: &DataDir, access: Access) -> Result<Wal, ReplayError> {
 }
 
 /// A database's lock, its key space, and the overlay that takes the writes.
-type Database = (Option<Lockable>, Loaded, Overlay);
+type Database = (Option<Lockable>, LoadedStore, Overlay);
 
 /// Opens a database and locks it against writers.
 fn open(path: &Path, options: ReplayOptions) -> Result<Database, ReplayError> {
@@ -352,7 +352,7 @@ fn with_wal_position<T>(
 fn roster(
     directory: &DataDir,
     begin: &SnapshotRecord,
-    loaded: &Loaded,
+    loaded: &LoadedStore,
 ) -> Result<Roster, ReplayError> {
     let view = loaded.writer.shared().view();
     let mut members = Vec::new();
@@ -380,7 +380,7 @@ fn roster(
     Ok(Roster::from_snapshot(&state, store.as_ref(), &members, &removed))
 }
 
-impl Replayed {
+impl ReplayedStore {
     /// Returns the number of live keys.
     pub fn count(&self) -> Result<u64, Error> {
         self.view.count(KeyRange::all(), 0)

@@ -12,15 +12,15 @@ use std::ops::ControlFlow;
 use std::sync::{Arc, PoisonError, RwLock};
 use std::time::{Duration, Instant};
 
-use super::committer::Job;
+use super::committer::CommitJob;
 use super::history::{History, RowId};
 use super::index::{Entry, Index};
-use super::leases::{Lease, Leases};
-use super::pace::Pace;
+use super::leases::{Lease, StoreLeases};
+use super::pace::BatchLimits;
 use super::published::PublishedRows;
 use super::rows::{Row, Rows};
-use super::view::{RowsSnapshot, View};
-use super::{Error, Shared};
+use super::view::{RowsSnapshot, StoreView};
+use super::{Error, SharedStore};
 use crate::format::mvcc::{End, KeyRange, KeyValue, OutOfRange, Revision};
 use crate::format::schema::{Bucket, keys};
 use crate::pb::leasepb;
@@ -47,15 +47,15 @@ pub(super) type OtherRows = BTreeMap<(Bucket, Vec<u8>), Option<Vec<u8>>>;
 
 /// The only writer of the key space.
 #[derive(Debug)]
-pub struct Writer {
-    pub(super) shared: Arc<Shared>,
+pub struct StoreWriter {
+    pub(super) shared: Arc<SharedStore>,
     pub(super) index: Index,
     pub(super) history: Arc<RwLock<History>>,
     pub(super) revision: i64,
     pub(super) compacted: i64,
     pub(super) rows: Arc<Rows>,
     pub(super) other_rows: OtherRows,
-    pub(super) leases: Leases,
+    pub(super) leases: StoreLeases,
     pub(super) applied: (u64, u64),
     /// The revision of the compaction that the next job schedules, if any.
     pub(super) compaction: Option<i64>,
@@ -65,11 +65,11 @@ pub struct Writer {
     /// The number of `rows` that are published.
     pub(super) published: usize,
     pub(super) min_lease_ttl: i64,
-    pub(super) pace: Pace,
+    pub(super) pace: BatchLimits,
 }
 
-impl Writer {
-    pub fn shared(&self) -> &Arc<Shared> {
+impl StoreWriter {
+    pub fn shared(&self) -> &Arc<SharedStore> {
         &self.shared
     }
 
@@ -83,7 +83,7 @@ impl Writer {
         self.compacted
     }
 
-    pub fn leases(&self) -> &Leases {
+    pub fn leases(&self) -> &StoreLeases {
         &self.leases
     }
 
@@ -111,13 +111,13 @@ impl Writer {
     /// Returns a view that includes the unpublished changes.
     ///
     /// Drop the view soon, because a write must copy any index node that the view still shares.
-    pub(crate) fn now(&self) -> View {
+    pub(crate) fn now(&self) -> StoreView {
         let view = self.shared.view();
         self.view_over(&view)
     }
 
-    fn view_over(&self, view: &View) -> View {
-        View {
+    fn view_over(&self, view: &StoreView) -> StoreView {
+        StoreView {
             revision: self.revision,
             compacted: self.compacted,
             index: self.index.clone(),
@@ -176,7 +176,7 @@ impl Writer {
     }
 
     /// Sets the limits that trigger a commit.
-    pub(crate) fn set_pace(&mut self, pace: Pace) {
+    pub(crate) fn set_pace(&mut self, pace: BatchLimits) {
         self.pace = pace;
     }
 
@@ -202,7 +202,7 @@ impl Writer {
         !dead.is_empty()
     }
 
-    /// Returns how soon an idle writer should call [`Writer::tidy`], or `None` if no call is
+    /// Returns how soon an idle writer should call [`StoreWriter::tidy`], or `None` if no call is
     /// needed.
     pub fn untidy(&self) -> Option<Duration> {
         if !self.shared.dead.lock().unwrap_or_else(PoisonError::into_inner).is_empty() {
@@ -230,7 +230,8 @@ impl Writer {
         Some(self.pace.time.saturating_sub(age))
     }
 
-    /// Starts the commit timer of [`Writer::due`] if changes are pending. Never restarts the timer.
+    /// Starts the commit timer of [`StoreWriter::due`] if changes are pending. Never restarts the
+    /// timer.
     pub fn touch(&mut self, now: Instant) {
         if self.pending_since.is_none() && (self.rows.len() > 0 || !self.other_rows.is_empty()) {
             self.pending_since = Some(now);
@@ -241,7 +242,7 @@ impl Writer {
     ///
     /// Returns `None` while the previous job is being committed, because a view can hold the rows
     /// of only one uncommitted job.
-    pub fn freeze(&mut self) -> Option<Job> {
+    pub fn freeze(&mut self) -> Option<CommitJob> {
         if self.shared.view().frozen.is_some() {
             return None;
         }
@@ -250,9 +251,10 @@ impl Writer {
         self.published = 0;
         let length = rows.len();
         let frozen = RowsSnapshot { rows, length };
-        self.shared.publish(|view| View { frozen: Some(frozen.clone()), ..self.view_over(view) });
+        self.shared
+            .publish(|view| StoreView { frozen: Some(frozen.clone()), ..self.view_over(view) });
         self.pending_since = None;
-        Some(Job {
+        Some(CommitJob {
             rows: frozen,
             other_rows: std::mem::take(&mut self.other_rows),
             applied: self.applied,
@@ -325,7 +327,7 @@ impl Writer {
 /// revision.
 #[derive(Debug)]
 pub struct Txn<'w> {
-    writer: &'w mut Writer,
+    writer: &'w mut StoreWriter,
     main: i64,
     sub: u32,
 }
@@ -336,7 +338,7 @@ impl Txn<'_> {
         self.sub
     }
 
-    pub(crate) fn leases(&self) -> &Leases {
+    pub(crate) fn leases(&self) -> &StoreLeases {
         &self.writer.leases
     }
 
@@ -436,8 +438,8 @@ impl Txn<'_> {
             .map_err(|source| Error::Row { row, reason: source.to_string() })
     }
 
-    /// Returns a view that includes this transaction's writes. See [`Writer::now`].
-    pub(crate) fn now(&self) -> View {
+    /// Returns a view that includes this transaction's writes. See [`StoreWriter::now`].
+    pub(crate) fn now(&self) -> StoreView {
         let mut view = self.writer.now();
         view.revision = self.revision();
         view

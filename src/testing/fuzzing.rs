@@ -1,14 +1,14 @@
 //! Entry points for the fuzzers and for `cargo test`. Each must accept any bytes without panicking.
 
-use crate::base::disk::Memory;
+use crate::base::disk::MemoryImage;
 use crate::format::bolt::{Metas, Reader, check};
 use crate::format::schema;
 use crate::format::snap::{self, Snap};
 use crate::format::wal::{self, Cursor, Segment, SegmentName, Start, Wal};
 use crate::pb::write::varint;
 
-fn memory(bytes: &[u8]) -> Memory {
-    Memory { name: "input".into(), content: bytes.to_vec() }
+fn memory(bytes: &[u8]) -> MemoryImage {
+    MemoryImage { name: "input".into(), content: bytes.to_vec() }
 }
 
 /// Checks a database, walks every bucket in both directions, and decodes every row.

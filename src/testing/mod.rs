@@ -6,8 +6,8 @@
 pub mod fuzzing;
 
 pub mod bolt {
-    pub use crate::format::bolt::bulk::Bulk;
-    pub use crate::format::bolt::db::{Db, Options, Snapshot, WriteError, WriteTx};
+    pub use crate::format::bolt::bulk::BulkBuilder;
+    pub use crate::format::bolt::db::{CommitSnapshot, Db, Options, WriteError, WriteTx};
     pub use crate::format::bolt::*;
 }
 
@@ -16,7 +16,7 @@ pub mod cmd {
 }
 
 pub mod disk {
-    pub use crate::base::disk::image::Memory;
+    pub use crate::base::disk::image::MemoryImage;
     pub use crate::base::disk::mapped::Mapped;
     pub use crate::base::disk::memory::InMemory;
     pub use crate::base::disk::positioned::Positioned;
@@ -25,7 +25,7 @@ pub mod disk {
     pub use crate::base::disk::*;
 
     pub mod simulator {
-        pub use crate::base::disk::simulator::{Fault, Random, Simulator, each_seed};
+        pub use crate::base::disk::simulator::{DiskFault, Random, Simulator, each_seed};
     }
 }
 
@@ -80,17 +80,17 @@ pub mod recovery {
     use std::path::Path;
 
     use crate::inspect::verify::Finding;
-    use crate::recovery::{Depth, Input, assess, compare_with_wal};
+    use crate::recovery::{Depth, RecoveryInput, assess, compare_with_wal};
 
     /// Returns whether `verify` accepts a data directory without the solver.
     pub fn matches_wal(path: &Path) -> bool {
-        let input = Input { path, wal_dir: None, opening: &Default::default() };
+        let input = RecoveryInput { path, wal_dir: None, opening: &Default::default() };
         assess(input, None, Depth::MatchOnly).expect("a readable input").matches_wal
     }
 
     /// Returns the differences that the solver finds in a data directory.
     pub fn solver_findings(path: &Path) -> Vec<Finding> {
-        let input = Input { path, wal_dir: None, opening: &Default::default() };
+        let input = RecoveryInput { path, wal_dir: None, opening: &Default::default() };
         let mut report =
             assess(input, None, Depth::WithoutReplay).expect("a readable input").report;
         report.findings.clear();
@@ -101,26 +101,28 @@ pub mod recovery {
 
 pub mod server {
     pub use crate::server::bootstrap::error::Error;
-    pub use crate::server::bootstrap::refused::Refused as DirectoryRefused;
-    pub use crate::server::bootstrap::start::{Parts, start};
-    pub use crate::server::cluster::downgrade::{Downgrade, Refused as DowngradeRefused};
-    pub use crate::server::cluster::members::MemberChange;
+    pub use crate::server::bootstrap::refused::DirectoryRefused;
+    pub use crate::server::bootstrap::start::{ServerParts, start};
+    pub use crate::server::cluster::downgrade::{DowngradeChange, DowngradeRefused};
+    pub use crate::server::cluster::members::MemberRequest;
     pub use crate::server::error::{Refused, texts};
     pub use crate::server::net::listener::{ServerBuilder, Serving};
     pub use crate::server::net::listener_kind::ListenerKind;
-    pub use crate::server::net::socket::{Address, Socket};
+    pub use crate::server::net::socket::{BoundSocket, ListenAddress};
     pub use crate::server::net::tls::Security;
-    pub use crate::server::node::Node;
-    pub use crate::server::options::Options;
+    pub use crate::server::node::ServerNode;
+    pub use crate::server::options::ServerOptions;
     pub use crate::server::state::RunState;
-    pub use crate::server::write::propose::{ClusterChange, Proposal, Unanswered, WriteRequest};
-    pub use crate::server::write::threads::Running;
+    pub use crate::server::write::propose::{
+        ClusterChange, Unanswered, WriteProposal, WriteRequest,
+    };
+    pub use crate::server::write::threads::WriteThreads;
     pub use crate::server::*;
 
     pub mod grpc {
         pub use crate::server::grpc::{
-            Admit, Body, Call, Encoded, Incoming, Limits, Outgoing, PingAcks, Served, Stop, Table,
-            connection,
+            Admit, Encoded, Incoming, MethodTable, Outgoing, PingAcks, ResponseBody, Served,
+            ServerCall, TransportLimits, TransportStop, connection,
         };
     }
     pub mod read {
@@ -129,7 +131,7 @@ pub mod server {
 }
 
 pub mod snap {
-    pub use crate::format::snap::v2::{Membership, generate, update_membership};
+    pub use crate::format::snap::v2::{V2Membership, generate, update_membership};
     pub use crate::format::snap::write::{
         choose, encode, purge, release_databases, remove_leftovers, save,
     };
@@ -139,14 +141,15 @@ pub mod snap {
 pub mod store {
     pub use crate::format::mvcc::key_range::{End, KeyRange};
     pub use crate::store::{
-        Applied, Background, Change, Counting, Defrag, Error, Job, Loaded, Pace, RangeItem,
-        ReplayError, ReplayOptions, View, WalkOutcome, Writer, each_row, load, replay,
+        Applied, Background, BatchLimits, CommitJob, Counting, Defrag, Error, LoadedStore,
+        RangeItem, ReplayError, ReplayOptions, StoreChange, StoreView, StoreWriter, WalkOutcome,
+        each_row, load, replay,
     };
 }
 
 pub mod wal {
     pub use crate::format::wal::encode::EncodeError;
-    pub use crate::format::wal::open::{Opened, open};
+    pub use crate::format::wal::open::{OpenedWal, open};
     pub use crate::format::wal::prepare::Preallocation;
     pub use crate::format::wal::writer::{Options, WriteError, Writer, create};
     pub use crate::format::wal::*;

@@ -4,9 +4,9 @@
 //! the data decides. If the server has compacted that data, its raft index can still show a restore.
 
 use super::index_lead::was_restored;
-use super::recorder::Recorder;
-use super::source::{Member, STALL_TIMEOUT, add_row};
-use super::status::Failure;
+use super::recorder::BackupRecorder;
+use super::source::{MemberConnection, STALL_TIMEOUT, add_row};
+use super::status::FailedPart;
 use crate::backup::Error;
 use crate::backup::chain::Chain;
 use crate::backup::format::{Hash, Header, State};
@@ -14,7 +14,7 @@ use crate::backup::restore::with_replay;
 use crate::format::bolt::Tx;
 use crate::inspect::{self, Between, Database, GetRequest, Keys, Order, SortBy};
 
-/// How many files [`Recorder::contradicts_last_rows`] searches for rows.
+/// How many files [`BackupRecorder::contradicts_last_rows`] searches for rows.
 const RECENT_FILES: u64 = 4;
 
 /// The result of a comparison, from the strongest agreement to a disagreement.
@@ -58,7 +58,10 @@ enum Data {
 
 impl Evidence {
     /// Returns `None` if the member has compacted the last revision of `end`.
-    pub(super) async fn collect(member: &impl Member, end: &State) -> Result<Option<Self>, Error> {
+    pub(super) async fn collect(
+        member: &impl MemberConnection,
+        end: &State,
+    ) -> Result<Option<Self>, Error> {
         let revision = end.revision;
         let data = if matches_summary(member, end).await? {
             Some(Data::Confirmed)
@@ -73,7 +76,10 @@ impl Evidence {
     }
 
     /// Like [`Evidence::collect`], for a member that was not restored and must not be hashed.
-    pub(super) async fn unhashed(member: &impl Member, end: &State) -> Result<Option<Self>, Error> {
+    pub(super) async fn unhashed(
+        member: &impl MemberConnection,
+        end: &State,
+    ) -> Result<Option<Self>, Error> {
         let evidence = Self { revision: end.revision, data: Data::Unhashed };
         Ok(member.has(end.revision).await?.then_some(evidence))
     }
@@ -85,7 +91,7 @@ impl Evidence {
 
 /// Compares members with one chain. They share its replays.
 pub(super) struct Comparison<'a> {
-    pub(super) recorder: &'a Recorder,
+    pub(super) recorder: &'a BackupRecorder,
     pub(super) chain: &'a Chain,
     pub(super) head: &'a Header,
     /// The chain's hash for each compaction revision that was asked for.
@@ -96,11 +102,11 @@ pub(super) struct Comparison<'a> {
 }
 
 impl<'a> Comparison<'a> {
-    pub(super) fn new(recorder: &'a Recorder, chain: &'a Chain, head: &'a Header) -> Self {
+    pub(super) fn new(recorder: &'a BackupRecorder, chain: &'a Chain, head: &'a Header) -> Self {
         Self { recorder, chain, head, hashes: Vec::new(), checksums: None, obstacle: None }
     }
 
-    pub(super) async fn compare(&mut self, member: &impl Member) -> Result<Match, Error> {
+    pub(super) async fn compare(&mut self, member: &impl MemberConnection) -> Result<Match, Error> {
         let revision = self.head.state.revision;
         let current = member.revision().await?;
         if member.cluster_id() != self.head.origin.cluster_id || current < revision {
@@ -146,7 +152,7 @@ impl<'a> Comparison<'a> {
 
     async fn confirms(
         &mut self,
-        member: &impl Member,
+        member: &impl MemberConnection,
         &Evidence { revision, ref data }: &Evidence,
     ) -> Result<bool, Error> {
         // The member may differ from the snapshot in the revisions between the two.
@@ -158,7 +164,7 @@ impl<'a> Comparison<'a> {
             Data::Unhashed => match self.compare_sample(member).await {
                 Ok(verdict) => verdict.is_none_or(|verdict| verdict == Match::Same),
                 // The member has failed again, and the spool may be the only copy of its changes.
-                Err(error) if Failure::of(&error) == Failure::Cluster => true,
+                Err(error) if FailedPart::of(&error) == FailedPart::Cluster => true,
                 Err(error) => return Err(error),
             },
             Data::Hash(hash) => self.stored_hash(*hash).await? == Some(hash.value),
@@ -226,12 +232,12 @@ pub(super) fn is_outage(error: &Error) -> bool {
     error.io_kind().is_some() && !error.is_permanent() && !error.is_out_of_space()
 }
 
-impl Recorder {
+impl BackupRecorder {
     /// Fails unless `evidence` proves that `member` continues the chain that ends with `head`.
     pub(super) async fn check_evidence(
         &self,
         head: &Header,
-        member: &impl Member,
+        member: &impl MemberConnection,
         evidence: &Evidence,
     ) -> Result<(), Error> {
         let chain = self.chain_of(head)?;
@@ -245,7 +251,7 @@ impl Recorder {
     /// Compares the server with the last rows of a chain. This takes neither a hash nor a replay.
     pub(super) async fn contradicts_last_rows(
         &self,
-        member: &impl Member,
+        member: &impl MemberConnection,
         chain: &Chain,
     ) -> Result<bool, Error> {
         let head = chain.head()?;
@@ -266,14 +272,18 @@ impl Recorder {
 }
 
 /// Compares the last recorded hash and the rows after it. This works until the next compaction.
-async fn matches_summary(member: &impl Member, state: &State) -> Result<bool, Error> {
+async fn matches_summary(member: &impl MemberConnection, state: &State) -> Result<bool, Error> {
     let Some(hash) = state.hash else { return Ok(false) };
     Ok(member.hash(hash.revision).await? == Some(hash)
         && sum_rows(member, hash.revision, state.revision).await? == Some(state.rows_crc))
 }
 
 /// Returns the CRC-32C of the server's rows after `after` up to `last`, unless it lacks some.
-async fn sum_rows(member: &impl Member, after: i64, last: i64) -> Result<Option<u32>, Error> {
+async fn sum_rows(
+    member: &impl MemberConnection,
+    after: i64,
+    last: i64,
+) -> Result<Option<u32>, Error> {
     let mut events = member.events(after).await?;
     let mut reached = after;
     let mut crc = 0;

@@ -10,8 +10,8 @@ use tokio::time::sleep;
 
 use super::part::Sealed;
 use super::peers::compare_hashes;
-use super::recorder::Recorder;
-use super::source::{Cluster, Member, MemberStatus};
+use super::recorder::BackupRecorder;
+use super::source::{Cluster, MemberConnection, MemberStatus};
 use super::status::Status;
 use crate::backup::format::{Hash, Header, Incident, Mark, Origin, State, kind};
 use crate::backup::format::{new_chain_name, reason};
@@ -59,9 +59,9 @@ impl Plan {
     }
 }
 
-impl Recorder {
+impl BackupRecorder {
     /// Stores a snapshot and its change file 0, and returns the head. Readers skip the chain until
-    /// [`Recorder::publish`] stores a head.
+    /// [`BackupRecorder::publish`] stores a head.
     pub(super) async fn snapshot<C: Cluster>(
         &self,
         cluster: &C,
@@ -183,7 +183,7 @@ impl Recorder {
     }
 
     /// Returns the snapshot in an unnamed file, and the time at which it began to arrive.
-    async fn download(&self, member: &impl Member) -> Result<(File, i64), Error> {
+    async fn download(&self, member: &impl MemberConnection) -> Result<(File, i64), Error> {
         let _running = self.downloads.clone();
         let directory = &self.settings.temporary;
         let mut file = tempfile::tempfile_in(directory).map_err(Error::buffer(directory))?;

@@ -6,7 +6,7 @@
 //!
 //! A lead that has not fallen proves nothing. A copy of a disk keeps its log, for example.
 
-use super::source::{Member, MemberStatus};
+use super::source::{MemberConnection, MemberStatus};
 use crate::backup::Error;
 use crate::backup::format::State;
 
@@ -18,7 +18,10 @@ impl MemberStatus {
 }
 
 /// Returns whether `member` has a newer raft log than the cluster that `state` was recorded from.
-pub(super) async fn was_restored(member: &impl Member, state: &State) -> Result<bool, Error> {
+pub(super) async fn was_restored(
+    member: &impl MemberConnection,
+    state: &State,
+) -> Result<bool, Error> {
     let revision = member.revision().await?;
     let index = member.status().await?.committed_index;
     // Without a recorded lead, the index was at least 0.

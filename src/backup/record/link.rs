@@ -4,7 +4,7 @@ use std::cell::{Cell, RefCell};
 
 use tokio::sync::Notify;
 
-use super::settings::Settings;
+use super::settings::RecorderSettings;
 use super::spool::{Entry, Spool};
 use crate::backup::Error;
 use crate::backup::format::State;
@@ -46,7 +46,7 @@ pub(super) struct Link<M> {
 
 impl<M: Clone> Link<M> {
     /// Returns the link of a session that receives the revisions after `revision`.
-    pub(super) fn new(settings: &Settings, revision: i64) -> Self {
+    pub(super) fn new(settings: &RecorderSettings, revision: i64) -> Self {
         Self {
             spool: Spool::new(settings).into(),
             watch: Watch::Following.into(),

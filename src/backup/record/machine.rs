@@ -8,10 +8,10 @@ use tokio::task::LocalSet;
 use tokio::time::{Instant, sleep, timeout};
 
 use super::etcd::EtcdCluster;
-use super::recorder::{MAX_RETRY_DELAY, Recorder, retry_delay};
+use super::recorder::{BackupRecorder, MAX_RETRY_DELAY, retry_delay};
 use super::session;
-use super::source::{Cluster, Member};
-use super::status::{Failure, Role};
+use super::source::{Cluster, MemberConnection};
+use super::status::{FailedPart, RecorderRole};
 use super::survey::{Decision, Memory, Survey};
 use crate::backup::Error;
 use crate::backup::format::Header;
@@ -27,7 +27,7 @@ pub(crate) struct Recorded {
     pub(crate) chain: String,
 }
 
-impl Recorder {
+impl BackupRecorder {
     /// Records until `stop` completes. Returns `None` if it was not extending a chain then, or if
     /// `--once` had not finished its snapshot.
     ///
@@ -52,7 +52,7 @@ impl Recorder {
             biased;
             () = stop => {
                 self.stop();
-                if self.status.role() != Role::Active {
+                if self.status.role() != RecorderRole::Active {
                     return Ok(None);
                 }
                 let late = "stopped before the last changes could be stored";
@@ -70,7 +70,7 @@ impl Recorder {
 }
 
 struct Machine<C> {
-    recorder: Rc<Recorder>,
+    recorder: Rc<BackupRecorder>,
     cluster: C,
     memory: Memory,
     /// The failures since the last period of recording.
@@ -80,7 +80,7 @@ struct Machine<C> {
 }
 
 impl<C: Cluster> Machine<C> {
-    fn new(recorder: Rc<Recorder>, cluster: C) -> Self {
+    fn new(recorder: Rc<BackupRecorder>, cluster: C) -> Self {
         Self {
             recorder,
             cluster,
@@ -114,7 +114,7 @@ impl<C: Cluster> Machine<C> {
         let Self { recorder, cluster, memory, .. } = self;
         self.attempt_started = Instant::now();
         memory.work_started.take();
-        recorder.status.set_role(Role::Starting, None);
+        recorder.status.set_role(RecorderRole::Starting, None);
         let decision = Survey { recorder, cluster, memory }.run().await?;
         memory.has_rival = false;
         memory.overtaken_surveys.set(0);
@@ -157,22 +157,23 @@ impl<C: Cluster> Machine<C> {
             return Err(error);
         }
         let elapsed = self.attempt_started.elapsed();
-        let was_recording = recorder.status.role() != Role::Starting && elapsed > MAX_RETRY_DELAY;
+        let was_recording =
+            recorder.status.role() != RecorderRole::Starting && elapsed > MAX_RETRY_DELAY;
         let work = memory.work_started.get().map(|start| start.elapsed()).unwrap_or_default();
         if was_recording {
             self.failures = 0;
         }
-        if recorder.status.role() != Role::Starting {
+        if recorder.status.role() != RecorderRole::Starting {
             memory.compacted = None;
         }
-        recorder.status.set_role(Role::Starting, None);
+        recorder.status.set_role(RecorderRole::Starting, None);
         memory.attempts += 1;
         match error {
             Error::Compacted(revision) => memory.compacted = Some(revision),
             Error::Conflict => memory.has_rival = true,
             _ => {}
         }
-        recorder.report_retry(Failure::of(&error), &error, &mut self.failures);
+        recorder.report_retry(FailedPart::of(&error), &error, &mut self.failures);
         let mut delay = retry_delay(self.failures);
         // The next attempt may transfer or hash a whole database again.
         if !once && !was_recording && matches!(error, Error::Io { .. } | Error::Member(_)) {

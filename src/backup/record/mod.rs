@@ -66,6 +66,6 @@ mod volume;
 mod writes;
 
 pub(crate) use machine::Recorded;
-pub(crate) use recorder::Recorder;
-pub(crate) use settings::{FILE_SIZE, OnHistoryChange, Settings};
-pub(crate) use status::{Failure, Observer, Report, Role};
+pub(crate) use recorder::BackupRecorder;
+pub(crate) use settings::{FILE_SIZE, OnHistoryChange, RecorderSettings};
+pub(crate) use status::{FailedPart, RecorderObserver, RecorderReport, RecorderRole};

@@ -8,7 +8,7 @@ use prost::encoding::{decode_varint, encode_varint};
 
 use crate::backup::chain::ChangeFile;
 use crate::backup::format::{Header, Mark, Period, State, kind};
-use crate::backup::{BackupTime, Error, Keyring};
+use crate::backup::{BackupKeyring, BackupTime, Error};
 use crate::format::mvcc::KeyValue;
 
 /// After a longer time between two probes, arrival times are not trusted.
@@ -36,7 +36,11 @@ pub(super) struct Sealed {
 }
 
 impl Sealed {
-    pub(super) fn new(header: &Header, rows: &[u8], keyring: &Keyring) -> Result<Self, Error> {
+    pub(super) fn new(
+        header: &Header,
+        rows: &[u8],
+        keyring: &BackupKeyring,
+    ) -> Result<Self, Error> {
         let file = keyring.encode(header, rows)?;
         Ok(Self { head: header.to_head(&file), file: Some(file) })
     }
@@ -89,7 +93,7 @@ impl Part {
     }
 
     /// Adds this part to the chain that ends with `head`, without the revisions that it already has.
-    pub(super) fn seal(&self, head: &Header, keyring: &Keyring) -> Result<Sealed, Error> {
+    pub(super) fn seal(&self, head: &Header, keyring: &BackupKeyring) -> Result<Sealed, Error> {
         let source = &self.header;
         let stored = head.state.revision;
         let rows = match self.first_after(stored) {

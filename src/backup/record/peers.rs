@@ -8,7 +8,7 @@ use futures_util::StreamExt;
 use futures_util::future::join_all;
 use futures_util::stream::FuturesUnordered;
 
-use super::source::{Cluster, Member, Standing, Vote};
+use super::source::{Cluster, MemberConnection, Standing, Vote};
 use crate::backup::Error;
 use crate::backup::format::Hash;
 use crate::client;
@@ -17,7 +17,11 @@ use crate::client;
 const HASH_ATTEMPTS: usize = 3;
 
 /// Returns the other endpoints that responded to the vote with one of `standings`.
-fn others<'a>(vote: &'a Vote, member: &impl Member, standings: &[Standing]) -> Vec<&'a str> {
+fn others<'a>(
+    vote: &'a Vote,
+    member: &impl MemberConnection,
+    standings: &[Standing],
+) -> Vec<&'a str> {
     let others = vote.endpoints.iter().filter(|(endpoint, standing)| {
         endpoint != member.endpoint() && standings.contains(standing)
     });
@@ -83,7 +87,7 @@ pub(super) async fn compare_hashes<C: Cluster>(
 }
 
 /// Returns the endpoints and hashes of the peers that answer, or `None` after a compaction.
-async fn hash_peers<M: Member>(peers: &[M], own: Hash) -> Option<Vec<(&str, u32)>> {
+async fn hash_peers<M: MemberConnection>(peers: &[M], own: Hash) -> Option<Vec<(&str, u32)>> {
     let mut hashes = Vec::new();
     for peer in peers {
         match peer.hash(own.revision).await {
@@ -99,7 +103,11 @@ async fn hash_peers<M: Member>(peers: &[M], own: Hash) -> Option<Vec<(&str, u32)
     Some(hashes)
 }
 
-fn judge(member: &impl Member, own: Hash, hashes: &[(&str, u32)]) -> Result<Vec<Error>, Error> {
+fn judge(
+    member: &impl MemberConnection,
+    own: Hash,
+    hashes: &[(&str, u32)],
+) -> Result<Vec<Error>, Error> {
     let votes = |value| hashes.iter().filter(|(_, each)| *each == value).count();
     let mut warnings = Vec::new();
     for &(endpoint, value) in hashes.iter().filter(|(_, value)| *value != own.value) {

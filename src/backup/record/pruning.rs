@@ -5,11 +5,11 @@ use std::time::Duration;
 
 use tokio::time::Instant;
 
-use super::recorder::{Pruning, Recorder};
-use super::settings::Settings;
-use super::status::Failure;
+use super::recorder::{BackupRecorder, Pruning};
+use super::settings::RecorderSettings;
+use super::status::FailedPart;
 use crate::backup::prune::remove_unfinished;
-use crate::backup::{Backup, Error, Retention};
+use crate::backup::{BackupCatalog, BackupRetention, Error};
 use crate::base::diagnostic::Diagnostic;
 
 /// The delay after a temporary failure doubles from the first of these to the second. A prune can
@@ -19,18 +19,19 @@ const MAX_RETRY_DELAY: Duration = Duration::from_secs(300);
 /// The shortest time between two prunes that a lack of space starts.
 const MAKE_ROOM_INTERVAL: Duration = Duration::from_secs(30);
 
-impl Recorder {
+impl BackupRecorder {
     /// Applies the retention, if there is one.
     pub(super) async fn prune(&self) -> Result<(), Error> {
-        let Settings { keep, keep_for, .. } = self.settings;
+        let RecorderSettings { keep, keep_for, .. } = self.settings;
         if keep.is_none() && keep_for.is_none() {
             return Ok(());
         }
         let now = self.now();
         let since = keep_for.map(|age| now.minus(age));
         let retention =
-            Retention { chains: keep.unwrap_or(1), since, now, earlier_histories: true };
-        let prune = move |store: &_| Backup::load(store)?.prune(retention, false, &|_, _| {});
+            BackupRetention { chains: keep.unwrap_or(1), since, now, earlier_histories: true };
+        let prune =
+            move |store: &_| BackupCatalog::load(store)?.prune(retention, false, &|_, _| {});
         let pruned = self.blocking(prune).await?;
         for text in &pruned.warnings {
             self.status.note(&Diagnostic::warning(text).to_line());
@@ -88,7 +89,7 @@ impl Recorder {
             retry_delay.take();
             return self.status.pruned();
         };
-        self.status.failed(Failure::Prune, &error);
+        self.status.failed(FailedPart::Prune, &error);
         self.status.note(&Diagnostic::warning(format_args!("pruning failed: {error}")).to_line());
         if error.io_kind().is_some() && !error.is_permanent() {
             retry_delay.set((2 * retry_delay.get()).clamp(MIN_RETRY_DELAY, MAX_RETRY_DELAY));

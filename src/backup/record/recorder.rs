@@ -11,17 +11,17 @@ use tokio::time::Instant;
 
 use super::host::{Host, System};
 use super::schedule::Schedule;
-use super::settings::Settings;
+use super::settings::RecorderSettings;
 use super::source::{Cluster, rejects_user};
-use super::status::{Failure, Observer, Report, Role, Status};
+use super::status::{FailedPart, RecorderObserver, RecorderReport, RecorderRole, Status};
 use super::unhashed::Unhashed;
 use super::volume::{MISSING_VOLUME_TIMEOUT, Volume};
 use crate::backup::catalog::chain_in;
 use crate::backup::chain::Chain;
 use crate::backup::error::BadToken;
 use crate::backup::format::{Header, Writer};
-use crate::backup::storage::{self, Store};
-use crate::backup::{BackupTime, Environment, Error, Keyring};
+use crate::backup::storage::{self, BackupStore};
+use crate::backup::{BackupKeyring, BackupTime, Error, StorageEnvironment};
 
 pub(super) const MAX_RETRY_DELAY: Duration = Duration::from_secs(5);
 
@@ -39,10 +39,10 @@ pub(super) struct Pruning {
     pub(super) made_room: Cell<Option<Instant>>,
 }
 
-pub(crate) struct Recorder {
-    pub(super) store: Arc<dyn Store>,
-    pub(super) keyring: Arc<Keyring>,
-    pub(super) settings: Settings,
+pub(crate) struct BackupRecorder {
+    pub(super) store: Arc<dyn BackupStore>,
+    pub(super) keyring: Arc<BackupKeyring>,
+    pub(super) settings: RecorderSettings,
     pub(super) pruning: Pruning,
     pub(super) status: Arc<Status>,
     pub(super) schedule: RefCell<Schedule>,
@@ -62,13 +62,13 @@ pub(crate) struct Recorder {
     is_stopping: Cell<bool>,
 }
 
-impl Recorder {
+impl BackupRecorder {
     pub(crate) fn new(
         location: &Path,
-        environment: &Environment,
-        keyring: Keyring,
-        settings: Settings,
-        observer: Box<dyn Observer>,
+        environment: &StorageEnvironment,
+        keyring: BackupKeyring,
+        settings: RecorderSettings,
+        observer: Box<dyn RecorderObserver>,
     ) -> Result<Rc<Self>, Error> {
         if let Some(chain) = chain_in(location) {
             return Err(Error::invalid(format!(
@@ -86,10 +86,10 @@ impl Recorder {
 
     pub(super) fn on(
         host: Box<dyn Host>,
-        store: Arc<dyn Store>,
-        keyring: Keyring,
-        settings: Settings,
-        observer: Box<dyn Observer>,
+        store: Arc<dyn BackupStore>,
+        keyring: BackupKeyring,
+        settings: RecorderSettings,
+        observer: Box<dyn RecorderObserver>,
     ) -> Rc<Self> {
         Rc::new(Self {
             store,
@@ -113,14 +113,16 @@ impl Recorder {
     /// Starts a snapshot as soon as this recorder is active and has no other snapshot in progress.
     pub(crate) fn request_snapshot(&self) {
         self.status.note(match self.status.role() {
-            Role::Standby => "a snapshot was requested; it waits until this recorder is active",
+            RecorderRole::Standby => {
+                "a snapshot was requested; it waits until this recorder is active"
+            }
             _ => "a snapshot was requested",
         });
         self.schedule.borrow_mut().request();
         self.wake.notify_one();
     }
 
-    pub(crate) fn report(&self) -> Report {
+    pub(crate) fn report(&self) -> RecorderReport {
         self.status.report(&self.settings, self.now())
     }
 
@@ -188,7 +190,7 @@ impl Recorder {
     /// Runs storage calls without blocking the runtime.
     pub(super) async fn blocking<T: Send + 'static>(
         &self,
-        work: impl FnOnce(&Arc<dyn Store>) -> Result<T, Error> + Send + 'static,
+        work: impl FnOnce(&Arc<dyn BackupStore>) -> Result<T, Error> + Send + 'static,
     ) -> Result<T, Error> {
         let (sender, result) = oneshot::channel();
         let store = self.store.clone();
@@ -204,7 +206,7 @@ impl Recorder {
     }
 
     /// Counts a failure. It logs fewer of them as an outage goes on.
-    pub(super) fn report_retry(&self, part: Failure, error: &Error, failures: &mut u32) {
+    pub(super) fn report_retry(&self, part: FailedPart, error: &Error, failures: &mut u32) {
         self.status.failed(part, error);
         *failures += 1;
         if failures.is_power_of_two() || failures.is_multiple_of(64) {

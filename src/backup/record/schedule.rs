@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use tokio::time::Instant;
 
-use super::settings::Settings;
+use super::settings::RecorderSettings;
 use crate::backup::BackupTime;
 use crate::backup::format::{Due, Header, Incident, State, reason};
 use crate::backup::incident::kind;
@@ -38,7 +38,7 @@ pub(super) struct Schedule {
 }
 
 impl Schedule {
-    pub(super) fn new(settings: &Settings) -> Self {
+    pub(super) fn new(settings: &RecorderSettings) -> Self {
         Self {
             is_forced: settings.full,
             is_requested: false,
@@ -67,7 +67,12 @@ impl Schedule {
     }
 
     /// Returns whether a snapshot is due, and this process has not taken one yet.
-    pub(super) fn is_due(&self, settings: &Settings, head: &Header, now: BackupTime) -> bool {
+    pub(super) fn is_due(
+        &self,
+        settings: &RecorderSettings,
+        head: &Header,
+        now: BackupTime,
+    ) -> bool {
         !self.has_completed
             && (head.state.due.is_some() || self.other_reason(settings, head, now).is_some())
     }
@@ -75,7 +80,7 @@ impl Schedule {
     /// Returns the reason for a snapshot other than an auth change.
     fn other_reason(
         &self,
-        settings: &Settings,
+        settings: &RecorderSettings,
         head: &Header,
         now: BackupTime,
     ) -> Option<&'static str> {
@@ -95,7 +100,7 @@ impl Schedule {
     /// Records in `head` that a snapshot is due or overdue. Returns whether it became overdue.
     pub(super) fn update(
         &self,
-        settings: &Settings,
+        settings: &RecorderSettings,
         head: &mut Header,
         has_auth_changed: bool,
         now: BackupTime,
@@ -133,7 +138,7 @@ impl Schedule {
     /// Returns the reason if a snapshot must start now.
     pub(super) fn start(
         &mut self,
-        settings: &Settings,
+        settings: &RecorderSettings,
         head: &Header,
         now: BackupTime,
     ) -> Option<&'static str> {

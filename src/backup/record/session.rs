@@ -9,10 +9,10 @@ use tokio::time::sleep;
 
 use super::full::Plan;
 use super::link::Link;
-use super::receive::Receiver;
-use super::recorder::Recorder;
-use super::source::{Cluster, Member};
-use super::status::Role;
+use super::receive::ChangeReceiver;
+use super::recorder::BackupRecorder;
+use super::source::{Cluster, MemberConnection};
+use super::status::RecorderRole;
 use super::upload::{Uploader, begin, hand_over};
 use crate::backup::Error;
 use crate::backup::format::{Header, State};
@@ -25,7 +25,7 @@ pub(super) enum Start {
 
 /// Returns the stored head after a stop, or when `--once` has caught up.
 pub(super) async fn run<C: Cluster>(
-    recorder: &Rc<Recorder>,
+    recorder: &Rc<BackupRecorder>,
     cluster: &C,
     member: &C::Member,
     start: Start,
@@ -36,7 +36,7 @@ pub(super) async fn run<C: Cluster>(
     };
     recorder.schedule.borrow_mut().set_clock(&state);
     let link = &Link::new(&recorder.settings, state.revision);
-    let mut receiver = Receiver::new(recorder, cluster, link, member.clone(), &state);
+    let mut receiver = ChangeReceiver::new(recorder, cluster, link, member.clone(), &state);
     let upload = async {
         let head = match start {
             Start::Begin(plan) => begin(recorder, cluster, member, link, *plan).await?,
@@ -79,11 +79,11 @@ async fn beside<T>(
 }
 
 /// Does the periodic work that must go on while both tasks wait.
-async fn tick<M: Member>(recorder: &Rc<Recorder>, link: &Link<M>) -> Infallible {
+async fn tick<M: MemberConnection>(recorder: &Rc<BackupRecorder>, link: &Link<M>) -> Infallible {
     loop {
         let is_buffering = link.has_unstored() && !link.spool.borrow().is_full();
         recorder.status.received(link.received.get(), is_buffering);
-        if recorder.status.role() == Role::Active {
+        if recorder.status.role() == RecorderRole::Active {
             recorder.prune_again_if_due();
         }
         sleep(Duration::from_secs(1)).await;

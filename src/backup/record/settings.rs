@@ -3,11 +3,11 @@
 use std::path::PathBuf;
 use std::time::Duration;
 
-/// The usual [`Settings::file_size`].
+/// The usual [`RecorderSettings::file_size`].
 pub(crate) const FILE_SIZE: usize = 4 << 20;
 
 #[derive(Clone)]
-pub(crate) struct Settings {
+pub(crate) struct RecorderSettings {
     /// The longest time between two uploads. It must not be zero.
     pub(crate) interval: Duration,
     pub(crate) hash_interval: Duration,
@@ -36,7 +36,7 @@ pub(crate) struct Settings {
     pub(crate) temporary: PathBuf,
 }
 
-impl Settings {
+impl RecorderSettings {
     /// Returns whether this run is one of a series of snapshots. Compactions between two such runs
     /// are normal.
     pub(super) fn is_snapshot_job(&self) -> bool {

@@ -21,7 +21,7 @@ pub(super) const SCAN_TIMEOUT: Duration = Duration::from_secs(300);
 
 /// The endpoints that the user gave.
 pub(super) trait Cluster: Clone + 'static {
-    type Member: Member;
+    type Member: MemberConnection;
 
     fn endpoints(&self) -> Vec<String>;
 
@@ -74,7 +74,7 @@ pub(super) struct MemberStatus {
 }
 
 /// One connection to one member. Every method fails once another process may have answered.
-pub(super) trait Member: Clone + 'static {
+pub(super) trait MemberConnection: Clone + 'static {
     fn endpoint(&self) -> &str;
 
     fn cluster_id(&self) -> u64;

@@ -14,7 +14,7 @@ use prost::Message;
 
 use super::compare::Evidence;
 use super::part::Part;
-use super::settings::Settings;
+use super::settings::RecorderSettings;
 use crate::backup::Error;
 
 #[derive(Clone)]
@@ -40,7 +40,7 @@ pub(super) struct Spool<M> {
 }
 
 impl<M: Clone> Spool<M> {
-    pub(super) fn new(settings: &Settings) -> Self {
+    pub(super) fn new(settings: &RecorderSettings) -> Self {
         Self {
             slots: VecDeque::new(),
             file: None,

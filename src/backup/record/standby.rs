@@ -4,9 +4,9 @@ use std::time::Duration;
 
 use tokio::time::{Instant, sleep};
 
-use super::recorder::Recorder;
-use super::source::{Cluster, Member};
-use super::status::Role;
+use super::recorder::BackupRecorder;
+use super::source::{Cluster, MemberConnection};
+use super::status::RecorderRole;
 use super::tip::{Patience, Tip};
 use crate::backup::chain::Chain;
 use crate::backup::format::{DISPLACED, Header, Mark, kind};
@@ -44,7 +44,7 @@ impl Lead {
     }
 }
 
-impl Recorder {
+impl BackupRecorder {
     /// Returns when the writer has stopped, or when its data differs from that of `member`.
     ///
     /// With `--once`, it returns the head as soon as the writer has stored the current revision.
@@ -54,7 +54,7 @@ impl Recorder {
         member: &C::Member,
     ) -> Result<Option<Header>, Error> {
         self.status.note("another process records this cluster; standing by while it writes");
-        self.status.set_role(Role::Standby, Some(member.endpoint()));
+        self.status.set_role(RecorderRole::Standby, Some(member.endpoint()));
         let target = member.revision().await?;
         let mut lead = Lead::default();
         let mut previous: Option<Header> = None;
@@ -104,7 +104,7 @@ impl Recorder {
     /// A new chain at that revision then leaves no gap.
     pub(super) async fn wait_for_writer(
         &self,
-        member: &impl Member,
+        member: &impl MemberConnection,
         head: &Header,
         revision: i64,
     ) -> Result<(), Error> {
@@ -131,7 +131,11 @@ impl Recorder {
         self.write_header(DISPLACED.to_owned(), note).await
     }
 
-    async fn is_contradicted(&self, member: &impl Member, chain: &Chain) -> Result<bool, Error> {
+    async fn is_contradicted(
+        &self,
+        member: &impl MemberConnection,
+        chain: &Chain,
+    ) -> Result<bool, Error> {
         self.retry(async || self.contradicts_last_rows(member, chain).await).await
     }
 }

@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use tokio::time::Instant;
 
-use super::settings::Settings;
+use super::settings::RecorderSettings;
 use crate::backup::format::Header;
 use crate::backup::incident::kind;
 use crate::backup::{BackupTime, Error, IncidentSummary};
@@ -15,7 +15,7 @@ use crate::base::diagnostic::Diagnostic;
 /// The backup may be this far behind, plus three intervals, before the recorder is unhealthy.
 const LAG_ALLOWANCE: Duration = Duration::from_secs(15);
 
-pub(crate) trait Observer: Send + Sync {
+pub(crate) trait RecorderObserver: Send + Sync {
     /// Receives a line for the log. It ends any work that `progress` reported.
     fn note(&self, message: &str);
     fn progress(&self, done_bytes: u64, total_bytes: u64);
@@ -23,7 +23,7 @@ pub(crate) trait Observer: Send + Sync {
 
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, serde::Serialize)]
 #[serde(rename_all = "lowercase")]
-pub(crate) enum Role {
+pub(crate) enum RecorderRole {
     /// The recorder is choosing a member, or taking a snapshot before which it can store nothing.
     #[default]
     Starting,
@@ -33,14 +33,14 @@ pub(crate) enum Role {
 
 /// The part that failed.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Failure {
+pub(crate) enum FailedPart {
     Cluster,
     Storage,
     Snapshot,
     Prune,
 }
 
-impl Failure {
+impl FailedPart {
     pub(crate) const ALL: [Self; 4] = [Self::Cluster, Self::Storage, Self::Snapshot, Self::Prune];
 
     pub(super) fn of(error: &Error) -> Self {
@@ -53,10 +53,10 @@ impl Failure {
 
 /// The recorder's condition at one moment.
 #[derive(Debug, serde::Serialize)]
-pub(crate) struct Report {
+pub(crate) struct RecorderReport {
     #[serde(skip)]
     pub(crate) time: BackupTime,
-    pub(crate) role: Role,
+    pub(crate) role: RecorderRole,
     pub(crate) endpoint: Option<String>,
     #[serde(flatten)]
     pub(crate) stored: Option<Stored>,
@@ -76,7 +76,7 @@ pub(crate) struct Report {
     /// `None` until a prune has ended, and while the recorder stands by.
     #[serde(skip)]
     pub(crate) is_prune_failing: Option<bool>,
-    /// Indexed by [`Failure`].
+    /// Indexed by [`FailedPart`].
     #[serde(skip)]
     pub(crate) failures: [u64; 4],
 }
@@ -102,7 +102,7 @@ pub(crate) struct Stored {
 
 #[derive(Default)]
 struct Facts {
-    role: Role,
+    role: RecorderRole,
     endpoint: Option<String>,
     /// After a failure of the session's first member: the next endpoint, or why there is none.
     watch: Option<Result<String, String>>,
@@ -119,14 +119,14 @@ struct Facts {
     is_ready: bool,
 }
 
-/// Keeps the facts for a [`Report`], and passes the log on. Storage threads share it.
+/// Keeps the facts for a [`RecorderReport`], and passes the log on. Storage threads share it.
 pub(super) struct Status {
     facts: Mutex<Facts>,
-    observer: Box<dyn Observer>,
+    observer: Box<dyn RecorderObserver>,
 }
 
 impl Status {
-    pub(super) fn new(observer: Box<dyn Observer>) -> Self {
+    pub(super) fn new(observer: Box<dyn RecorderObserver>) -> Self {
         Self { facts: Mutex::default(), observer }
     }
 
@@ -148,14 +148,14 @@ impl Status {
         self.observer.progress(done_bytes, total_bytes);
     }
 
-    pub(super) fn role(&self) -> Role {
+    pub(super) fn role(&self) -> RecorderRole {
         self.facts().role
     }
 
-    pub(super) fn set_role(&self, role: Role, endpoint: Option<&str>) {
+    pub(super) fn set_role(&self, role: RecorderRole, endpoint: Option<&str>) {
         let mut facts = self.facts();
         // The active recorder prunes, so a result from before or during a standby is outdated.
-        if [role, facts.role].contains(&Role::Standby) {
+        if [role, facts.role].contains(&RecorderRole::Standby) {
             facts.last_prune = None;
         }
         facts.role = role;
@@ -211,11 +211,11 @@ impl Status {
         facts.received = None;
     }
 
-    pub(super) fn failed(&self, part: Failure, error: &Error) {
+    pub(super) fn failed(&self, part: FailedPart, error: &Error) {
         let mut facts = self.facts();
         facts.failures[part as usize] += 1;
         match part {
-            Failure::Prune => facts.last_prune = Some(Err(error.to_string())),
+            FailedPart::Prune => facts.last_prune = Some(Err(error.to_string())),
             _ => facts.last_failure = Some(error.to_string()),
         }
     }
@@ -224,7 +224,7 @@ impl Status {
         self.facts().last_prune = Some(Ok(()));
     }
 
-    pub(super) fn report(&self, settings: &Settings, now: BackupTime) -> Report {
+    pub(super) fn report(&self, settings: &RecorderSettings, now: BackupTime) -> RecorderReport {
         let facts = self.facts();
         let writer = facts.head.as_ref().and_then(|head| head.state.writer);
         let interval = writer.map_or(settings.interval, |it| it.interval().max(settings.interval));
@@ -247,7 +247,7 @@ impl Status {
                 if !problems.is_empty() {
                     problems.push(format!("no changes are being received: {cause}"));
                 }
-                (Role::Starting, None)
+                (RecorderRole::Starting, None)
             }
         };
         let incidents = stored.iter().flat_map(|stored| &stored.incidents);
@@ -257,11 +257,12 @@ impl Status {
             _ => incident.is_since(now.minus(settings.incident_period)),
         });
         problems.extend(recent.map(ToString::to_string));
-        let last_prune = if facts.role == Role::Standby { None } else { facts.last_prune.as_ref() };
+        let last_prune =
+            if facts.role == RecorderRole::Standby { None } else { facts.last_prune.as_ref() };
         if let Some(Err(cause)) = last_prune {
             problems.push(format!("pruning failed: {cause}"));
         }
-        Report {
+        RecorderReport {
             time: now,
             role,
             endpoint,

@@ -8,18 +8,18 @@ use tokio::time::Instant;
 use super::compare::{Comparison, Match};
 use super::full::{Plan, Predecessor};
 use super::peers::is_outvoted;
-use super::recorder::Recorder;
+use super::recorder::BackupRecorder;
 use super::session::Start;
 use super::settings::OnHistoryChange;
-use super::source::{Cluster, Member, Standing, Vote, rejects_user};
+use super::source::{Cluster, MemberConnection, Standing, Vote, rejects_user};
 use super::standby::{has_lost_location, shared_location};
-use super::status::Failure;
+use super::status::FailedPart;
 use super::tip::{Patience, Tip};
 use super::writes::has_conditional_writes;
 use crate::backup::chain::Chain;
 use crate::backup::format::{Header, reason};
 use crate::backup::monitor::{MAX_READER_SKEW, displacement};
-use crate::backup::{Backup, BackupTime, Error};
+use crate::backup::{BackupCatalog, BackupTime, Error};
 use crate::base::diagnostic::Diagnostic;
 
 /// A compaction can overtake a writer of the same cluster, but not this many times in a row.
@@ -48,7 +48,7 @@ pub(super) struct Memory {
 }
 
 pub(super) struct Survey<'a, C> {
-    pub(super) recorder: &'a Recorder,
+    pub(super) recorder: &'a BackupRecorder,
     pub(super) cluster: &'a C,
     pub(super) memory: &'a Memory,
 }
@@ -177,14 +177,14 @@ impl<C: Cluster> Survey<'_, C> {
                     for (odd, _) in others.iter().filter(|(_, each)| *each == Match::Different) {
                         let error = odd
                             .error(format!("its data differs from the backup and from {endpoint}"));
-                        self.recorder.status.failed(Failure::Cluster, &error);
+                        self.recorder.status.failed(FailedPart::Cluster, &error);
                         self.recorder.status.warn(format_args!("{error}, so it is not used"));
                     }
                     return Ok(found);
                 }
                 _ if *standing == Standing::Outvoted => {}
                 Ok(found) => others.push(found),
-                Err(error) if Failure::of(&error) == Failure::Storage => return Err(error),
+                Err(error) if FailedPart::of(&error) == FailedPart::Storage => return Err(error),
                 Err(error) if *standing == Standing::Current && rejects_user(&error) => {
                     return Err(error);
                 }
@@ -273,7 +273,7 @@ impl<C: Cluster> Survey<'_, C> {
         if has_lost_location(self.cluster, end) {
             return Ok(true);
         }
-        let chains = self.recorder.blocking(Backup::load).await?.chains;
+        let chains = self.recorder.blocking(BackupCatalog::load).await?.chains;
         let is_earlier = |head: &Header| head.origin.history != end.origin.history;
         let earlier = chains.iter().rfind(|chain| chain.head.as_ref().is_some_and(is_earlier));
         let unlocked = earlier.and_then(|chain| chain.unlock(&self.recorder.keyring).ok());

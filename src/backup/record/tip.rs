@@ -4,10 +4,10 @@ use std::time::Duration;
 
 use tokio::time::{Instant, sleep};
 
-use super::recorder::Recorder;
+use super::recorder::BackupRecorder;
 use crate::backup::chain::Chain;
 use crate::backup::format::{Header, Writer};
-use crate::backup::{Backup, BackupTime, Error};
+use crate::backup::{BackupCatalog, BackupTime, Error};
 
 /// The interval of a writer that did not record its own.
 const DEFAULT_INTERVAL: Duration = Duration::from_secs(5);
@@ -36,10 +36,10 @@ pub(super) enum Patience {
     Full,
 }
 
-impl Recorder {
+impl BackupRecorder {
     /// Fails if this process has no identity for the end of the backup, or would not encrypt it.
     pub(super) async fn read_tip(&self) -> Result<Option<Tip>, Error> {
-        let mut backup = self.request(Backup::load_newest).await?;
+        let mut backup = self.request(BackupCatalog::load_newest).await?;
         self.keyring.check_writable(backup.is_encrypted)?;
         let Some(last) = backup.chains.iter().rposition(|chain| chain.head.is_some()) else {
             return Ok(backup.chains.pop().map(|newest| Tip { newest, furthest: None, end: None }));

@@ -17,8 +17,8 @@ use bytes::Bytes;
 use prost::Message;
 
 use super::compare::{Comparison, Match, all_keys, checksum_keys, is_outage};
-use super::recorder::Recorder;
-use super::source::{Member, MemberStatus, add_row};
+use super::recorder::BackupRecorder;
+use super::source::{MemberConnection, MemberStatus, add_row};
 use crate::backup::Error;
 use crate::backup::chain::Chain;
 use crate::backup::format::{Hash, Header, Origin};
@@ -45,7 +45,7 @@ pub(super) struct Unhashed {
     contradictions: RefCell<BTreeSet<(String, String)>>,
 }
 
-impl Recorder {
+impl BackupRecorder {
     /// Returns whether a member with this status may be hashed. The first refusal is logged.
     pub(super) fn may_hash(&self, status: MemberStatus) -> bool {
         if status.is_hash_harmless || self.settings.hashes_any_size {
@@ -72,7 +72,7 @@ impl Recorder {
     /// keys at that revision. `member` then no longer continues the chain.
     pub(super) async fn check_unproven(
         &self,
-        member: &impl Member,
+        member: &impl MemberConnection,
         snapshot: &File,
         origin: &Origin,
         head: &Header,
@@ -148,7 +148,7 @@ impl Comparison<'_> {
     /// chain's last revision.
     pub(super) async fn compare_sample(
         &mut self,
-        member: &impl Member,
+        member: &impl MemberConnection,
     ) -> Result<Option<Match>, Error> {
         let Self { recorder, chain, head, .. } = *self;
         let pair = (chain.name.clone(), member.endpoint().to_owned());

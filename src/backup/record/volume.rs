@@ -10,14 +10,14 @@ use std::time::Duration;
 
 use tokio::time::{Instant, sleep};
 
-use super::recorder::Recorder;
-use super::status::Failure;
+use super::recorder::BackupRecorder;
+use super::status::FailedPart;
 use super::tip::Tip;
 use super::writes::{RETRY_DELAY, read_head};
 use crate::backup::chain::Chain;
 use crate::backup::format::{Header, chain_number, changes_name, changes_number, is_snapshot};
-use crate::backup::storage::Store;
-use crate::backup::{Backup, Error};
+use crate::backup::storage::BackupStore;
+use crate::backup::{BackupCatalog, Error};
 
 /// How long the recorder keeps its buffer while the storage may only have lost its volume.
 pub(super) const MISSING_VOLUME_TIMEOUT: Duration = Duration::from_secs(600);
@@ -31,8 +31,8 @@ pub(super) struct Volume {
     pub(super) former_head: RefCell<Option<Header>>,
 }
 
-impl Recorder {
-    /// Like [`Recorder::read_tip`], but waits for the volume that this process last used.
+impl BackupRecorder {
+    /// Like [`BackupRecorder::read_tip`], but waits for the volume that this process last used.
     pub(super) async fn read_mounted_tip(&self) -> Result<Option<Tip>, Error> {
         let tip = self.read_tip().await?;
         let Some(own) = self.status.head() else { return Ok(tip) };
@@ -63,7 +63,7 @@ impl Recorder {
             lost_at.set(Some(since));
             let problem = "the location is empty or holds another backup; mount its volume, or \
                            restart the recorder if you deleted or replaced the backup";
-            self.report_retry(Failure::Storage, &Error::damaged(problem), &mut failures);
+            self.report_retry(FailedPart::Storage, &Error::damaged(problem), &mut failures);
             sleep(RETRY_DELAY).await;
         }
         Ok(false)
@@ -73,13 +73,13 @@ impl Recorder {
 /// Returns whether the location has the chain of `head`.
 ///
 /// A write during the unmount can leave single files of that chain in the mount point.
-fn has_chain(store: &dyn Store, head: &Header) -> Result<bool, Error> {
+fn has_chain(store: &dyn BackupStore, head: &Header) -> Result<bool, Error> {
     let is_start = |name: &String| is_snapshot(name) || changes_number(name) == Some(0);
     Ok(store.list(&head.origin.name)?.keys().any(is_start) && !ends_before(store, head)?)
 }
 
 /// Returns whether the chain of `head` ends earlier in the location, as it does in an old copy.
-pub(super) fn ends_before(store: &dyn Store, head: &Header) -> Result<bool, Error> {
+pub(super) fn ends_before(store: &dyn BackupStore, head: &Header) -> Result<bool, Error> {
     let name = &head.origin.name;
     // A writer stores a file before its head, so the head alone can lag.
     Ok(read_head(store, name)?.is_some_and(|stored| stored.sequence < head.sequence)
@@ -87,7 +87,7 @@ pub(super) fn ends_before(store: &dyn Store, head: &Header) -> Result<bool, Erro
 }
 
 /// Returns whether `store` has the chain of one of the `heads`, or its successor.
-fn is_mounted(store: &Arc<dyn Store>, heads: &[Option<Header>]) -> Result<bool, Error> {
+fn is_mounted(store: &Arc<dyn BackupStore>, heads: &[Option<Header>]) -> Result<bool, Error> {
     for head in heads.iter().flatten() {
         if has_chain(&**store, head)? || has_successor(store, head)? {
             return Ok(true);
@@ -97,14 +97,14 @@ fn is_mounted(store: &Arc<dyn Store>, heads: &[Option<Header>]) -> Result<bool, 
 }
 
 /// Returns whether another writer has continued the backup after `head`, and pruned its chain.
-fn has_successor(store: &Arc<dyn Store>, head: &Header) -> Result<bool, Error> {
+fn has_successor(store: &Arc<dyn BackupStore>, head: &Header) -> Result<bool, Error> {
     // An old copy still has the chain, and another writer can continue that copy too.
     if ends_before(&**store, head)? {
         return Ok(false);
     }
     let own = &head.origin;
     let number = chain_number(&own.name);
-    let chains = Backup::load(store)?.chains;
+    let chains = BackupCatalog::load(store)?.chains;
     let later =
         chains.iter().filter(|chain| Some(chain.number) >= number && chain.name != own.name);
     let Some(Header { origin, .. }) = later.flat_map(|chain| &chain.head).next() else {

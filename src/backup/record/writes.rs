@@ -9,8 +9,8 @@ use std::time::Duration;
 use tokio::time::{sleep, timeout};
 
 use super::part::{Part, Sealed};
-use super::recorder::Recorder;
-use super::status::Failure;
+use super::recorder::BackupRecorder;
+use super::status::FailedPart;
 use super::volume::ends_before;
 use crate::backup::catalog::read_latest;
 use crate::backup::chain::Chain;
@@ -18,14 +18,14 @@ use crate::backup::error::finding;
 use crate::backup::format::{
     Encryption, HEAD, Header, LATEST, chain_number, changes_name, decode, kind,
 };
-use crate::backup::storage::Store;
+use crate::backup::storage::BackupStore;
 use crate::backup::{BackupTime, Error};
 
 pub(super) const RETRY_DELAY: Duration = Duration::from_secs(1);
 /// A request for a small file that takes this long is logged.
 const SLOW_REQUEST: Duration = Duration::from_secs(15);
 
-impl Recorder {
+impl BackupRecorder {
     /// Repeats `attempt` until a storage outage is over. With `--once`, it tries only once.
     pub(super) async fn retry<T>(
         &self,
@@ -35,7 +35,7 @@ impl Recorder {
         loop {
             match attempt().await {
                 Err(error @ Error::Io { .. }) if !self.is_fatal(&error) && !self.settings.once => {
-                    self.report_retry(Failure::Storage, &error, &mut failures);
+                    self.report_retry(FailedPart::Storage, &error, &mut failures);
                     self.make_room(&error).await;
                     sleep(RETRY_DELAY).await;
                 }
@@ -49,10 +49,10 @@ impl Recorder {
         }
     }
 
-    /// Like [`Recorder::blocking`], for work that should be quick.
+    /// Like [`BackupRecorder::blocking`], for work that should be quick.
     pub(super) async fn request<T: Send + 'static>(
         &self,
-        work: impl FnOnce(&Arc<dyn Store>) -> Result<T, Error> + Send + 'static,
+        work: impl FnOnce(&Arc<dyn BackupStore>) -> Result<T, Error> + Send + 'static,
     ) -> Result<T, Error> {
         let mut request = pin!(self.blocking(work));
         if let Ok(result) = timeout(SLOW_REQUEST, &mut request).await {
@@ -101,7 +101,7 @@ impl Recorder {
         let chain = head.origin.name.clone();
         let next = is_end.then(|| changes_name(&chain, head.sequence + 1));
         let stored = self.status.head().expect("a session has read or written its chain");
-        let is_superseded = move |store: &Arc<dyn Store>| {
+        let is_superseded = move |store: &Arc<dyn BackupStore>| {
             Ok(has_rival(&**store, &chain, false)?
                 || finding(read_latest(&**store))?.map(|(name, _)| name) != Ok(chain)
                 || ends_before(&**store, &stored)?
@@ -169,7 +169,7 @@ impl Recorder {
             let next = changes_name(&chain, head.sequence + 1);
             let own = self.chain_of(head)?;
             // Another process can take the chain over between two attempts, or prune it as abandoned.
-            let is_superseded = move |store: &Arc<dyn Store>| {
+            let is_superseded = move |store: &Arc<dyn BackupStore>| {
                 Ok(has_rival(&**store, &name, true)?
                     || store.open(&next)?.is_some()
                     || !own.has_all_files()?)
@@ -199,7 +199,7 @@ impl Recorder {
 }
 
 /// Returns whether another writer has finished a chain that supersedes this one.
-fn has_rival(store: &dyn Store, chain: &str, is_new: bool) -> Result<bool, Error> {
+fn has_rival(store: &dyn BackupStore, chain: &str, is_new: bool) -> Result<bool, Error> {
     for name in store.list("")?.keys().map(String::as_str) {
         if chain_number(name) >= chain_number(chain)
             && (name > chain || (is_new && name != chain))
@@ -211,19 +211,19 @@ fn has_rival(store: &dyn Store, chain: &str, is_new: bool) -> Result<bool, Error
     Ok(false)
 }
 
-fn is_finished(store: &dyn Store, chain: &str) -> Result<bool, Error> {
+fn is_finished(store: &dyn BackupStore, chain: &str) -> Result<bool, Error> {
     Ok(read_head(store, chain)?.is_some())
 }
 
 /// Returns the stored head of a finished chain, or `None` if it has no readable one.
-pub(super) fn read_head(store: &dyn Store, chain: &str) -> Result<Option<Header>, Error> {
+pub(super) fn read_head(store: &dyn BackupStore, chain: &str) -> Result<Option<Header>, Error> {
     let Some(content) = store.read(&format!("{chain}/{HEAD}"))? else { return Ok(None) };
     let head = finding(decode(chain, &content))?.ok().map(|(head, _)| head);
     Ok(head.filter(|head| head.kind == kind::HEAD && head.origin.name == chain))
 }
 
 /// Returns whether the storage refuses to replace a file. Some S3 services ignore the condition.
-pub(super) fn has_conditional_writes(store: &dyn Store, chain: &str) -> Result<bool, Error> {
+pub(super) fn has_conditional_writes(store: &dyn BackupStore, chain: &str) -> Result<bool, Error> {
     let name = changes_name(chain, 0);
     let content = store.read(&name)?.ok_or(Error::Conflict)?;
     Ok(!store.create(&name, &content)?)

@@ -9,7 +9,7 @@ use foldhash::fast::RandomState;
 use super::database::each_entry;
 use crate::backup::Error;
 use crate::base::disk::Handle;
-use crate::format::bolt::{self, Bulk, Reader};
+use crate::format::bolt::{self, BulkBuilder, Reader};
 use crate::format::mvcc::{KeyValue, Revision};
 use crate::format::schema::{Bucket, keys};
 
@@ -22,7 +22,7 @@ pub(super) fn write(
     revision: i64,
     out: &Arc<dyn Handle>,
 ) -> Result<(), Error> {
-    let mut bulk = Bulk::new(out.clone(), source.page_size());
+    let mut bulk = BulkBuilder::new(out.clone(), source.page_size());
     for (name, bucket) in &source.tx().buckets()? {
         bulk.bucket(name, bucket.sequence())?;
         match Bucket::named(name) {
@@ -35,7 +35,7 @@ pub(super) fn write(
     Ok(())
 }
 
-fn write_current_rows(rows: &bolt::Bucket<'_>, bulk: &mut Bulk) -> Result<(), Error> {
+fn write_current_rows(rows: &bolt::Bucket<'_>, bulk: &mut BulkBuilder) -> Result<(), Error> {
     let mut current = HashMap::<Vec<u8>, u64, RandomState>::default();
     let mut count = 0;
     each_entry(rows, &mut |_, value| {
@@ -61,7 +61,7 @@ fn write_current_rows(rows: &bolt::Bucket<'_>, bulk: &mut Bulk) -> Result<(), Er
     })
 }
 
-fn write_meta(meta: &bolt::Bucket<'_>, revision: i64, bulk: &mut Bulk) -> Result<(), Error> {
+fn write_meta(meta: &bolt::Bucket<'_>, revision: i64, bulk: &mut BulkBuilder) -> Result<(), Error> {
     let mut entries = BTreeMap::new();
     each_entry(meta, &mut |key, value| {
         entries.insert(key.to_vec(), value.to_vec());

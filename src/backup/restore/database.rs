@@ -16,8 +16,8 @@ use crate::backup::format::{Hash, changes_name};
 use crate::backup::select::Point;
 use crate::backup::{Error, OnProgress};
 use crate::base::disk::{self, Handle, OnDisk, Open, Storage, Unsynced, parent_of};
-use crate::format::bolt::{self, Bulk, Reader, Tx};
-use crate::format::input::{History, Scratch};
+use crate::format::bolt::{self, BulkBuilder, Reader, Tx};
+use crate::format::input::{HistoryRetention, Scratch};
 use crate::format::mvcc::{KeyValue, Revision};
 use crate::format::schema::Bucket;
 use crate::inspect::oldest_revision;
@@ -46,7 +46,7 @@ pub(super) struct Request<'a> {
     pub(super) point: Point,
     pub(super) min_lease_ttl: i64,
     /// `DropIfLarge` fills [`Replayed::estimate`]. The result always has the history.
-    pub(super) history: History,
+    pub(super) history: HistoryRetention,
 }
 
 /// Replays a whole chain into a temporary database, and passes it on with the recorded hashes.
@@ -57,7 +57,7 @@ pub(in crate::backup) fn with_replay<T>(
     read: impl FnOnce(Tx<'_>, &[Hash]) -> Result<T, Error>,
 ) -> Result<T, Error> {
     let point = Point::end(chain.head()?);
-    let request = Request { chain, point, min_lease_ttl: 0, history: History::Keep };
+    let request = Request { chain, point, min_lease_ttl: 0, history: HistoryRetention::Keep };
     let scratch = Scratch::new(temporary).map_err(Error::io(temporary.display()))?;
     let path = scratch.path().join("db");
     let file = File::create_new(&path).map_err(Error::io(path.display()))?;
@@ -95,12 +95,12 @@ pub(super) fn write(
         return Err(Error::Compacted(point.revision));
     }
     let mut writer = Writer {
-        bulk: Bulk::new(out.clone(), base.page_size()),
+        bulk: BulkBuilder::new(out.clone(), base.page_size()),
         point,
         revision,
         leases: Leases::default(),
         replayed: Replayed {
-            estimate: (history == History::DropIfLarge).then(Estimate::default),
+            estimate: (history == HistoryRetention::DropIfLarge).then(Estimate::default),
             ..Replayed::default()
         },
     };
@@ -114,7 +114,9 @@ pub(super) fn write(
             Some(Bucket::Key) => writer.write_keys(bucket, chain, progress)?,
             // This bucket sorts after `key`, so all changes are applied by now.
             Some(Bucket::Lease) => writer.write_leases(min_lease_ttl)?,
-            Some(Bucket::Alarm) => writer.write_alarms(bucket, history != History::Keep)?,
+            Some(Bucket::Alarm) => {
+                writer.write_alarms(bucket, history != HistoryRetention::Keep)?
+            }
             _ => each_entry(bucket, &mut |key, value| Ok(writer.bulk.put(key, value)?))?,
         }
     }
@@ -136,7 +138,7 @@ pub(super) fn each_entry(bucket: &bolt::Bucket<'_>, visit: Visitor<'_>) -> Resul
 }
 
 struct Writer {
-    bulk: Bulk,
+    bulk: BulkBuilder,
     point: Point,
     /// The last revision written.
     revision: i64,

@@ -8,12 +8,12 @@ use super::database::{self, Replayed, Request};
 use super::leases::FALLBACK_TTL;
 use crate::backup::format::{Header, reason};
 use crate::backup::select::Selection;
-use crate::backup::{Backup, BackupTime, Error, Keyring, OnProgress, Target};
+use crate::backup::{BackupCatalog, BackupKeyring, BackupTime, Error, OnProgress, RestorePoint};
 use crate::base::diagnostic::Diagnostic;
 use crate::base::disk::{AtomicFile, OnDisk, Open, Storage, Unsynced, parent_of};
 use crate::base::text::size::humanize;
 use crate::format::bolt::{Reader, trailer};
-use crate::format::input::{History, Scratch};
+use crate::format::input::{HistoryRetention, Scratch};
 
 /// The longest lease that etcd grants, in seconds.
 const MAX_TTL: u64 = 9_000_000_000;
@@ -22,9 +22,9 @@ const MIN_NOTABLE_HISTORY: u64 = 1 << 20;
 const LARGE_HISTORY: u64 = 256 << 20;
 
 pub(crate) struct RestoreOptions {
-    pub(crate) keyring: Keyring,
+    pub(crate) keyring: BackupKeyring,
     pub(crate) min_lease_ttl: Duration,
-    pub(crate) history: History,
+    pub(crate) history: HistoryRetention,
 }
 
 #[derive(Debug, serde::Serialize)]
@@ -43,11 +43,11 @@ pub(crate) struct Restored {
     pub(crate) warnings: Vec<String>,
 }
 
-impl Backup {
+impl BackupCatalog {
     /// Creates the snapshot `out`. It gets its name only when it is complete and durable.
     pub(crate) fn restore(
         &self,
-        target: Target,
+        target: RestorePoint,
         out: &Path,
         options: &RestoreOptions,
         progress: OnProgress<'_>,
@@ -84,7 +84,7 @@ impl Backup {
         let whole = file.length()?;
         let is_large = |estimate: &Estimate| has_large_history(whole, estimate.compacted(whole));
         let drops_unasked = replayed.estimate.as_ref().is_some_and(is_large);
-        if history == History::Drop || drops_unasked {
+        if history == HistoryRetention::Drop || drops_unasked {
             let source = file.window(whole)?;
             (output, file) = create("compacted")?;
             compact::write(&Reader::open(&*source)?, point.revision, &file)?;
@@ -146,9 +146,9 @@ impl Backup {
     }
 
     /// Warns if the latest state may be in the previous chain, which could not be read.
-    fn unreadable_chain_warning(&self, target: Target) -> Option<String> {
+    fn unreadable_chain_warning(&self, target: RestorePoint) -> Option<String> {
         let [.., previous, _] = &self.chains[..] else { return None };
-        if target != Target::Latest || !previous.is_unreadable {
+        if target != RestorePoint::Latest || !previous.is_unreadable {
             return None;
         }
         let problem = previous.end_problem.as_ref()?;
@@ -182,10 +182,10 @@ impl Backup {
     /// Warns if the user may have meant the other side of a change of history.
     pub(in crate::backup) fn history_warning(
         &self,
-        target: Target,
+        target: RestorePoint,
         index: usize,
     ) -> Option<String> {
-        let Target::Revision(_) = target else { return None };
+        let RestorePoint::Revision(_) = target else { return None };
         let history = &self.chains[index].head.as_ref()?.origin.history;
         let origins =
             self.chains[index + 1..].iter().flat_map(|chain| &chain.head).map(|it| &it.origin);

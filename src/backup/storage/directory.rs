@@ -9,10 +9,10 @@ use std::path::{Path, PathBuf};
 
 use rustix::fs::{Mode, OFlags};
 
-use super::store::{Download, Store};
+use super::store::{BackupStore, Download};
 use crate::backup::Error;
 use crate::base::diagnostic::Diagnostic;
-use crate::base::disk::{self, AtomicFile, Owner, parent_of};
+use crate::base::disk::{self, AtomicFile, FileOwner, parent_of};
 
 pub(super) struct Directory(pub(super) PathBuf);
 
@@ -27,7 +27,7 @@ impl Directory {
     /// The caller must keep the [`OpenDirectory`] until it has published the file.
     fn new_file(&self, name: &str) -> io::Result<(OpenDirectory, AtomicFile)> {
         let (directory, name) = name.rsplit_once('/').unwrap_or(("", name));
-        let owner = Owner::of_target(&self.0);
+        let owner = FileOwner::of_target(&self.0);
         let create = || {
             let path = if directory.is_empty() { self.0.clone() } else { self.0.join(directory) };
             create_directory(&path, owner)?;
@@ -44,7 +44,7 @@ impl Directory {
     /// If this process is root, the location's owner could redirect it with a symlink.
     fn open_directory(&self, name: &str) -> io::Result<OpenDirectory> {
         let path = self.0.join(name);
-        if name.is_empty() || Owner::of_target(&self.0).is_none() {
+        if name.is_empty() || FileOwner::of_target(&self.0).is_none() {
             return Ok(OpenDirectory { path, _descriptor: None });
         }
         if path.is_symlink() {
@@ -69,7 +69,7 @@ struct OpenDirectory {
     _descriptor: Option<OwnedFd>,
 }
 
-impl Store for Directory {
+impl BackupStore for Directory {
     fn list(&self, directory: &str) -> Result<BTreeMap<String, u64>, Error> {
         self.at(directory, |path| {
             let mut entries = BTreeMap::new();
@@ -138,7 +138,7 @@ fn commit(file: AtomicFile) -> io::Result<()> {
 }
 
 /// Durably creates a private directory and its parents.
-fn create_directory(path: &Path, owner: Option<Owner>) -> io::Result<()> {
+fn create_directory(path: &Path, owner: Option<FileOwner>) -> io::Result<()> {
     if path.try_exists()? {
         return Ok(());
     }
@@ -152,7 +152,7 @@ fn create_directory(path: &Path, owner: Option<Owner>) -> io::Result<()> {
 }
 
 /// Creates a directory that gets its name only after `owner` can read it.
-fn create_for(owner: Owner, path: &Path) -> io::Result<()> {
+fn create_for(owner: FileOwner, path: &Path) -> io::Result<()> {
     let mut directory = tempfile::Builder::new()
         .prefix("etcdkit-")
         .permissions(Permissions::from_mode(0o700))

@@ -8,12 +8,12 @@ use std::sync::Arc;
 use super::directory::Directory;
 #[cfg(feature = "s3")]
 use super::s3::open as open_s3;
-use super::store::{Download, Store};
+use super::store::{BackupStore, Download};
 use crate::backup::Error;
 use crate::base::diagnostic::Diagnostic;
 
 /// The environment variables that are set and not empty. They include credentials.
-pub(crate) type Environment = BTreeMap<String, String>;
+pub(crate) type StorageEnvironment = BTreeMap<String, String>;
 
 fn split_url(location: &Path) -> Option<(&str, &str)> {
     let (scheme, rest) = location.to_str()?.split_once("://")?;
@@ -26,7 +26,10 @@ pub(crate) fn is_url(location: &Path) -> bool {
 }
 
 /// Opens a location without accessing it.
-pub(crate) fn open(location: &Path, environment: &Environment) -> Result<Arc<dyn Store>, Error> {
+pub(crate) fn open(
+    location: &Path,
+    environment: &StorageEnvironment,
+) -> Result<Arc<dyn BackupStore>, Error> {
     let Some((scheme, rest)) = split_url(location) else {
         return Ok(Arc::new(Directory(location.to_owned())));
     };
@@ -53,7 +56,7 @@ pub(crate) fn open(location: &Path, environment: &Environment) -> Result<Arc<dyn
 }
 
 #[cfg(not(feature = "s3"))]
-fn open_s3(_: &str, _: &str, _: &Environment) -> Result<Arc<dyn Store>, Error> {
+fn open_s3(_: &str, _: &str, _: &StorageEnvironment) -> Result<Arc<dyn BackupStore>, Error> {
     Err(Error::invalid(
         Diagnostic::new("this build does not support s3:// URLs")
             .hint("build etcdkit with the feature `s3`"),
@@ -61,11 +64,11 @@ fn open_s3(_: &str, _: &str, _: &Environment) -> Result<Arc<dyn Store>, Error> {
 }
 
 /// The single object that a URL names.
-pub(crate) struct RemoteFile(Arc<dyn Store>);
+pub(crate) struct RemoteFile(Arc<dyn BackupStore>);
 
 impl RemoteFile {
     /// Returns `None` if the URL names a bucket or ends with a slash.
-    pub(crate) fn new(url: &Path, environment: &Environment) -> Result<Option<Self>, Error> {
+    pub(crate) fn new(url: &Path, environment: &StorageEnvironment) -> Result<Option<Self>, Error> {
         let Some((_, rest)) = split_url(url) else { return Ok(None) };
         if !rest.contains('/') || rest.ends_with('/') {
             return Ok(None);

@@ -7,11 +7,11 @@ mod s3;
 mod store;
 
 pub(super) use location::open;
-pub(crate) use location::{Environment, RemoteFile, is_url};
+pub(crate) use location::{RemoteFile, StorageEnvironment, is_url};
 #[cfg(all(test, feature = "s3"))]
 pub(super) use s3::unknown_session;
 #[cfg(feature = "s3")]
 pub(super) use s3::{bad_token, diagnostic_of};
+pub(super) use store::BackupStore;
 #[cfg(test)]
 pub(super) use store::Download;
-pub(super) use store::Store;

@@ -9,7 +9,7 @@ use crate::backup::Error;
 pub(crate) type Download = (Box<dyn Read>, u64);
 
 /// Named files. Every method blocks, and every write is atomic and durable.
-pub(crate) trait Store: Send + Sync {
+pub(crate) trait BackupStore: Send + Sync {
     /// Returns the names and sizes of a directory's entries. A missing directory is empty.
     fn list(&self, directory: &str) -> Result<BTreeMap<String, u64>, Error>;
 

@@ -7,13 +7,13 @@ pub(crate) struct Entry {
     pub(crate) meaning: &'static str,
     /// The first step. It never discards data, because a log does not show which data is worth keeping.
     pub(crate) repair: &'static str,
-    pub(super) groups: &'static [Group],
+    pub(super) groups: &'static [CauseGroup],
     pub(super) logged_as: Option<CauseId>,
 }
 
 /// A property that several causes share.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Group {
+pub(crate) enum CauseGroup {
     /// The member cannot use its data directory as it is.
     Data,
     /// The database or the WAL is damaged or gone.
@@ -62,7 +62,7 @@ macro_rules! catalog {
                     $(Self::$name => super::entry::Entry {
                         meaning: $meaning,
                         repair: $repair,
-                        groups: &[$($(super::Group::$group),*)?],
+                        groups: &[$($(super::CauseGroup::$group),*)?],
                         logged_as: None$(.or(Some(Self::$logged)))?,
                     }),*
                 }
@@ -85,7 +85,7 @@ impl CauseId {
         self.entry().logged_as.unwrap_or(self)
     }
 
-    pub(crate) fn is_in(self, group: Group) -> bool {
+    pub(crate) fn is_in(self, group: CauseGroup) -> bool {
         self.entry().groups.contains(&group)
     }
 }

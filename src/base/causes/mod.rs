@@ -6,6 +6,6 @@ mod catalog;
 mod entry;
 
 pub(crate) use catalog::CauseId;
-pub(crate) use entry::Group;
+pub(crate) use entry::CauseGroup;
 #[cfg(test)]
 pub(crate) use entry::Reference;

@@ -13,14 +13,14 @@ const DEFAULT_MEMBER_ID: u64 = 0x8e9e_05c5_2164_694d;
 /// A member publishes its name and client URLs at every start, so they follow its settings. Its
 /// peer URLs do not.
 #[derive(Debug, Clone, Default)]
-pub(crate) struct Identity {
+pub(crate) struct WorkloadIdentity {
     pub(crate) name: Option<String>,
     pub(crate) client_urls: Vec<Url>,
     pub(crate) member_id: Option<u64>,
     pub(crate) cluster_id: Option<u64>,
 }
 
-impl Identity {
+impl WorkloadIdentity {
     pub(crate) fn of(member: &Member) -> Self {
         Self {
             name: Some(member.name.clone()).filter(|name| !name.is_empty()),
@@ -58,7 +58,7 @@ impl Identity {
     }
 }
 
-impl fmt::Display for Identity {
+impl fmt::Display for WorkloadIdentity {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let mut details: Vec<_> = self.client_urls.iter().map(Url::to_string).collect();
         details.extend(self.member_id.map(|id| format!("ID {id:x}")));
@@ -75,10 +75,13 @@ impl fmt::Display for Identity {
 mod tests {
     use super::*;
 
-    fn identity(name: &str, urls: &[&str], member_id: u64, cluster_id: u64) -> Identity {
+    fn identity(name: &str, urls: &[&str], member_id: u64, cluster_id: u64) -> WorkloadIdentity {
         let client_ur_ls = urls.iter().map(ToString::to_string).collect();
         let member = Member { id: member_id, name: name.into(), client_ur_ls, ..Member::default() };
-        Identity { cluster_id: Some(cluster_id).filter(|id| *id != 0), ..Identity::of(&member) }
+        WorkloadIdentity {
+            cluster_id: Some(cluster_id).filter(|id| *id != 0),
+            ..WorkloadIdentity::of(&member)
+        }
     }
 
     #[test]
@@ -92,7 +95,7 @@ mod tests {
             (identity("a", &[], 5, 0), Some(false)),
             (identity("a", &[], 0, 8), Some(false)),
             (identity("", &[], DEFAULT_MEMBER_ID, 7), None),
-            (Identity::default(), None),
+            (WorkloadIdentity::default(), None),
         ] {
             assert_eq!(expected.is_same(&answer), verdict, "{expected}");
         }

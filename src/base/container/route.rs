@@ -7,9 +7,9 @@ use std::thread;
 use std::time::{Duration, Instant};
 
 use super::engines::address::Basis;
-use super::engines::process::Process;
+use super::engines::process::ContainerProcess;
 use super::pods::forward::Forward;
-use super::{Address, Error, Identity, Service, Workload};
+use super::{ContainerAddress, Error, EtcdService, Workload, WorkloadIdentity};
 use crate::base::calendar::Timestamp;
 use crate::base::text::host::{is_loopback, is_wildcard};
 
@@ -31,8 +31,8 @@ pub(crate) enum Unconfirmed {
 }
 
 #[derive(Debug)]
-pub(crate) struct Route {
-    pub(crate) service: Service,
+pub(crate) struct WorkloadRoute {
+    pub(crate) service: EtcdService,
     link: Mutex<Link>,
     unconfirmed: Unconfirmed,
     warned: Once,
@@ -41,22 +41,22 @@ pub(crate) struct Route {
 #[derive(Debug)]
 struct Link {
     /// The latest description. A new container can have other settings.
-    service: Service,
-    logged: Option<Identity>,
+    service: EtcdService,
+    logged: Option<WorkloadIdentity>,
     updated: Instant,
-    address: Option<Result<Address, Error>>,
+    address: Option<Result<ContainerAddress, Error>>,
     forward: Option<Forward>,
 }
 
 /// A connection to an address for which the runtime does not vouch.
 #[derive(Debug, Clone)]
 pub(crate) struct Guess {
-    route: Arc<Route>,
+    route: Arc<WorkloadRoute>,
     address: String,
 }
 
-impl Route {
-    pub(super) fn new(service: Service, unconfirmed: Unconfirmed) -> Self {
+impl WorkloadRoute {
+    pub(super) fn new(service: EtcdService, unconfirmed: Unconfirmed) -> Self {
         let updated = Instant::now();
         let link =
             Link { service: service.clone(), logged: None, updated, address: None, forward: None };
@@ -68,7 +68,7 @@ impl Route {
     }
 
     /// Returns the address to connect to. This call blocks while it runs a program.
-    pub(crate) fn address(&self) -> Result<Address, Error> {
+    pub(crate) fn address(&self) -> Result<ContainerAddress, Error> {
         self.link().recent_address(MAX_AGE)
     }
 
@@ -77,7 +77,7 @@ impl Route {
     /// Returns a guess unless the connection is known to have reached this workload.
     pub(crate) fn confirm(
         self: &Arc<Self>,
-        address: &Address,
+        address: &ContainerAddress,
         client: u16,
     ) -> Result<Option<Guess>, String> {
         let mut link = self.link();
@@ -88,7 +88,7 @@ impl Route {
         {
             return Err("the runtime no longer reports the address".to_owned());
         }
-        let Address { host, port, basis } = address;
+        let ContainerAddress { host, port, basis } = address;
         let workload = &link.service.workload;
         let place = match workload {
             Workload::Pod(_) => format!("port {} of the node", link.service.port),
@@ -98,7 +98,7 @@ impl Route {
         let has_arrived = match (basis, workload) {
             (Basis::Vouched, _) => Some(true),
             (Basis::Private, Workload::Container(it)) => {
-                Process::of(&it.inspect).and_then(|process| {
+                ContainerProcess::of(&it.inspect).and_then(|process| {
                     // A read of the socket table can skip a line while other sockets change.
                     let look = || process.is_connected(*port, client);
                     look().map(|found| found || look() == Some(true))
@@ -132,9 +132,9 @@ impl Guess {
     /// # Errors
     ///
     /// Fails if it is another member.
-    pub(crate) fn check(&self, found: &Identity) -> Result<bool, Error> {
+    pub(crate) fn check(&self, found: &WorkloadIdentity) -> Result<bool, Error> {
         let link = &mut *self.route.link();
-        let Service { workload, identity, read_log, .. } = &link.service;
+        let EtcdService { workload, identity, read_log, .. } = &link.service;
         // Two servers on one host cannot have the same client URLs. Those of two engines can.
         let reaches_its_host = match workload {
             Workload::Container(it) => it.has_local_engine(),
@@ -161,7 +161,8 @@ impl Guess {
 
     /// Decides whether the connection is used without proof. The error is the reason.
     pub(crate) fn accept_unconfirmed(&self) -> Result<(), String> {
-        let Route { service: Service { workload, .. }, unconfirmed, warned, .. } = &*self.route;
+        let WorkloadRoute { service: EtcdService { workload, .. }, unconfirmed, warned, .. } =
+            &*self.route;
         let doubt =
             format!("cannot confirm that the etcd at {} is that of {workload}", self.address);
         let Unconfirmed::Warn(warn) = unconfirmed else {
@@ -173,7 +174,7 @@ impl Guess {
 }
 
 impl Link {
-    fn recent_address(&mut self, max_age: Duration) -> Result<Address, Error> {
+    fn recent_address(&mut self, max_age: Duration) -> Result<ContainerAddress, Error> {
         let is_fresh = self.updated.elapsed() < max_age;
         let is_valid = self.forward.as_ref().map_or(is_fresh, Forward::is_alive);
         if is_valid && let Some(address) = &self.address {
@@ -210,13 +211,13 @@ impl Link {
         Ok(!self.refresh()?)
     }
 
-    fn connect(&mut self, needs_refresh: bool) -> Result<Address, Error> {
+    fn connect(&mut self, needs_refresh: bool) -> Result<ContainerAddress, Error> {
         if needs_refresh {
             self.refresh()?;
         }
         let shares_ports = self.service.workload.uses_host_network();
         let is_stable = !shares_ports || self.outlasts_startup()?;
-        let Service { workload, listener, port, .. } = &self.service;
+        let EtcdService { workload, listener, port, .. } = &self.service;
         let state = workload.state();
         if !state.is_running || !is_stable {
             let status = if state.is_running { "restarting".to_owned() } else { state.status };
@@ -228,7 +229,7 @@ impl Link {
             Workload::Pod(pod) if is_loopback(listener) || is_wildcard(listener) => {
                 let port = self.forward.insert(Forward::start(pod, *port)?).port;
                 let basis = if shares_ports { Basis::Guessed } else { Basis::Vouched };
-                Ok(Address { host: "127.0.0.1".to_owned(), port, basis })
+                Ok(ContainerAddress { host: "127.0.0.1".to_owned(), port, basis })
             }
             Workload::Pod(_) => Err(Error::Unreachable {
                 workload: workload.to_string(),

@@ -4,42 +4,42 @@ use std::sync::{Arc, mpsc};
 use std::thread;
 use std::time::Duration;
 
-use super::{Error, Route, Service, Unconfirmed};
+use super::{Error, EtcdService, Unconfirmed, WorkloadRoute};
 use crate::pb::etcdserverpb::Member;
 
-/// How long [`Routes::open`] waits for the other routes once one works.
+/// How long [`WorkloadRoutes::open`] waits for the other routes once one works.
 const GRACE: Duration = Duration::from_secs(3);
 
 /// The routes to the members of one cluster. The first one leads to the workload that was named.
 #[derive(Debug, Clone, Default)]
-pub(crate) struct Routes(Vec<Arc<Route>>);
+pub(crate) struct WorkloadRoutes(Vec<Arc<WorkloadRoute>>);
 
-impl Routes {
-    pub(crate) fn add(&mut self, service: Service, unconfirmed: Unconfirmed) {
-        self.0.push(Arc::new(Route::new(service, unconfirmed)));
+impl WorkloadRoutes {
+    pub(crate) fn add(&mut self, service: EtcdService, unconfirmed: Unconfirmed) {
+        self.0.push(Arc::new(WorkloadRoute::new(service, unconfirmed)));
     }
 
     /// Removes the routes to other members that `keep` rejects.
-    pub(crate) fn retain_peers(&mut self, keep: impl Fn(&Service) -> bool) {
+    pub(crate) fn retain_peers(&mut self, keep: impl Fn(&EtcdService) -> bool) {
         let mut is_target = true;
         self.0.retain(|route| std::mem::take(&mut is_target) || keep(&route.service));
     }
 
     /// Returns the service that the user named.
-    pub(crate) fn target(&self) -> Option<&Service> {
+    pub(crate) fn target(&self) -> Option<&EtcdService> {
         self.services().next()
     }
 
-    pub(crate) fn services(&self) -> impl Iterator<Item = &Service> {
+    pub(crate) fn services(&self) -> impl Iterator<Item = &EtcdService> {
         self.0.iter().map(|route| &route.service)
     }
 
-    pub(crate) fn find(&self, host: &str, port: u16) -> Option<&Arc<Route>> {
+    pub(crate) fn find(&self, host: &str, port: u16) -> Option<&Arc<WorkloadRoute>> {
         self.0.iter().find(|route| route.service.port == port && route.service.host() == host)
     }
 
     /// Returns the service whose settings describe `member`. The member need not run.
-    pub(crate) fn service_of(&self, member: &Member) -> Option<&Service> {
+    pub(crate) fn service_of(&self, member: &Member) -> Option<&EtcdService> {
         let best = self.services().filter_map(|it| it.likeness(member)).max()?;
         let mut found = self.services().filter(|it| it.likeness(member) == Some(best));
         let first = found.next()?;

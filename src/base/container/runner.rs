@@ -13,7 +13,7 @@ use serde::de::DeserializeOwned;
 
 use super::error::Missing;
 use super::{Error, reply};
-use crate::base::excerpt::{Excerpt, Origin};
+use crate::base::excerpt::{Excerpt, TextOrigin};
 use crate::base::text::shell::quote;
 
 const CHUNK_BYTES: usize = 64 << 10;
@@ -199,7 +199,7 @@ impl Call {
         Error::Failed {
             command: join(&self.words),
             missing: Missing::in_message(&reason),
-            reason: Excerpt::new(&reason, Origin::Runtime),
+            reason: Excerpt::new(&reason, TextOrigin::Runtime),
         }
     }
 
@@ -213,7 +213,7 @@ impl Call {
     /// The last messages of a program that waits can be its request for a login.
     pub(super) fn timed_out(&self, tail: &Tail) -> Error {
         let messages = Some(tail.lines().join(" ")).filter(|text| !text.is_empty());
-        let messages = messages.map(|text| Excerpt::new(&text, Origin::Runtime));
+        let messages = messages.map(|text| Excerpt::new(&text, TextOrigin::Runtime));
         Error::TimedOut { command: join(&self.words), limit: self.timeout, messages }
     }
 }

@@ -10,21 +10,21 @@ const OBJECT_KINDS: [&str; 9] =
 
 /// A container or a Pod, as the user named it.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) enum Selector {
+pub(crate) enum WorkloadSelector {
     Container(String),
     Pod { context: Option<String>, namespace: Option<String>, name: String },
 }
 
 /// Where a target was when its context was saved. An older context has none of this.
 #[derive(Debug, Clone, Default)]
-pub(crate) struct Origin {
+pub(crate) struct WorkloadOrigin {
     /// The address of the engine or of the API server.
     pub(crate) runtime: Option<String>,
     /// The Deployment whose only Pod was the target.
     pub(crate) deployment: Option<String>,
 }
 
-impl Selector {
+impl WorkloadSelector {
     /// Parses the values of `--container`, `--pod` and `--kube-context`.
     pub(crate) fn parse(
         container: Option<&str>,
@@ -70,7 +70,7 @@ impl Selector {
     /// more runs of the program.
     pub(crate) fn find(
         &self,
-        origin: &Origin,
+        origin: &WorkloadOrigin,
         pins: bool,
         runner: Runner,
     ) -> Result<Workload, Error> {

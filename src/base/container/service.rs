@@ -1,15 +1,15 @@
 //! What a workload's settings say about the etcd in it, and which workloads form one cluster.
 
-use super::{Identity, Workload};
+use super::{Workload, WorkloadIdentity};
 use crate::base::excerpt::Url;
 use crate::pb::etcdserverpb::Member;
 
 /// The etcd in a workload. A setting that cannot be read is `None` or empty.
 #[derive(Debug, Clone)]
-pub(crate) struct Service {
+pub(crate) struct EtcdService {
     pub(crate) workload: Workload,
     /// The member's name and client URLs, as far as the settings give them.
-    pub(crate) identity: Identity,
+    pub(crate) identity: WorkloadIdentity,
     /// The address on which etcd has bound its client port.
     pub(crate) listener: String,
     pub(crate) port: u16,
@@ -25,11 +25,12 @@ pub(crate) struct Service {
     /// Reads the settings again, after a restart. Higher layers know etcd's flags and its log.
     pub(crate) read_settings: fn(Workload) -> Self,
     /// Reads the identity from the log's record of the start.
-    pub(crate) read_log: fn(&Workload) -> Option<Identity>,
+    pub(crate) read_log: fn(&Workload) -> Option<WorkloadIdentity>,
 }
 
-impl Service {
-    /// Returns the endpoint that stands for this service. Only [`super::Routes`] can resolve it.
+impl EtcdService {
+    /// Returns the endpoint that stands for this service. Only [`super::WorkloadRoutes`] can
+    /// resolve it.
     ///
     /// Unlike a forwarded port or an IP address, it stays the same after a restart. Unlike an
     /// advertised URL, it is always known and unique.

@@ -6,12 +6,12 @@ use super::pods::pod_status::{
     ContainerState, ContainerStatus, Event, Explanation, PodStatus, Terminated,
 };
 use crate::base::calendar::{Timestamp, utc_minute};
-use crate::base::excerpt::{Excerpt, Origin};
+use crate::base::excerpt::{Excerpt, TextOrigin};
 use crate::base::text::count;
 
 /// The output of a probe is left out, because it can repeat a command line with a password.
 #[derive(Debug, Clone, Default)]
-pub(crate) struct State {
+pub(crate) struct WorkloadState {
     pub(crate) is_running: bool,
     /// The runtime's word for the state, such as `exited` or `CrashLoopBackOff`.
     pub(crate) status: String,
@@ -36,7 +36,7 @@ pub(crate) struct Exit {
     pub(crate) time: Option<Timestamp>,
 }
 
-impl State {
+impl WorkloadState {
     pub(super) fn of_container(inspect: &Inspect) -> Self {
         let state = &inspect.state;
         // Docker also sets `Running` between two restarts.
@@ -179,7 +179,7 @@ fn is_stuck(waiting: &Explanation) -> bool {
 }
 
 fn quote(text: &str) -> Excerpt {
-    Excerpt::new(text, Origin::Runtime)
+    Excerpt::new(text, TextOrigin::Runtime)
 }
 
 /// Docker writes the year 1 for an event that has not happened.

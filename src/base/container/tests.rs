@@ -6,13 +6,13 @@ use std::sync::Arc;
 use serde_json::json;
 
 use super::engines::address::{Basis, Placement};
-use super::engines::choice::Candidates;
+use super::engines::choice::ContainerCandidates;
 use super::engines::compose::Project;
 use super::engines::inspect::{Inspect, NamedVolume};
 use super::pods::manifest::{List, Manifest};
 use super::pods::pod_status::Event;
 use super::recorded::{ENGINES, container, pod, replies};
-use super::{ComposeFile, Container, Error, State, Volume, reply};
+use super::{ComposeFile, Container, ContainerVolume, Error, WorkloadState, reply};
 
 #[test]
 fn every_engine_gives_the_command_and_the_state() {
@@ -24,7 +24,7 @@ fn every_engine_gives_the_command_and_the_state() {
             ("created", "etcd", false, None),
         ] {
             let inspect = container(engine, name).inspect;
-            let state = State::of_container(&inspect);
+            let state = WorkloadState::of_container(&inspect);
             assert_eq!(inspect.command().join(" "), command, "{engine} {name}");
             assert_eq!(
                 [state.is_running, state.started.is_some()],
@@ -82,8 +82,8 @@ fn address_depends_on_the_network_and_on_where_the_engine_runs() {
 fn every_engine_gives_the_volumes() {
     for engine in ENGINES {
         let named: Vec<NamedVolume> = replies(&format!("{engine}/volumes.json")).remove(0);
-        let volumes = Volume::list(&container(engine, "published").inspect, &named);
-        let holding = |path| Volume::holding(&volumes, Path::new(path));
+        let volumes = ContainerVolume::list(&container(engine, "published").inspect, &named);
+        let holding = |path| ContainerVolume::holding(&volumes, Path::new(path));
         let source = |path| holding(path).unwrap().source.clone().unwrap();
         assert!(source("/data/etcd").ends_with("volumes/data/_data"), "{engine}");
         assert_eq!(source("/certs"), Path::new("/var/lib/certs"), "{engine}");
@@ -95,7 +95,7 @@ fn every_engine_gives_the_volumes() {
 #[test]
 fn subpath_is_part_of_the_source() {
     for engine in ["docker-28", "podman-5"] {
-        let volumes = Volume::list(&container(engine, "subpath").inspect, &[]);
+        let volumes = ContainerVolume::list(&container(engine, "subpath").inspect, &[]);
         assert!(volumes[0].source.as_ref().unwrap().ends_with("data/_data/part"), "{engine}");
     }
 }
@@ -110,8 +110,8 @@ fn driver_decides_whether_a_volume_has_a_lasting_path() {
         ("plugin", json!(null), None, false),
     ] {
         let named = reply::parse(json!({"Name": "data", "Driver": driver, "Options": options}));
-        let volumes = Volume::list(&inspect, named.as_slice());
-        let data = Volume::holding(&volumes, "/data".as_ref()).unwrap();
+        let volumes = ContainerVolume::list(&inspect, named.as_slice());
+        let data = ContainerVolume::holding(&volumes, "/data".as_ref()).unwrap();
         assert_eq!(
             (data.source.as_deref(), data.is_volatile),
             (source.map(Path::new), is_volatile),
@@ -148,7 +148,7 @@ fn name_comes_before_a_service_and_a_service_before_an_id() {
         (None, "lab-1", Some("{name: shop, include: [more.yaml]}"), "other project"),
         (None, "lab-1", Some("{name: shop, services: {web: {}}}"), "lab-1"),
     ] {
-        let candidates = Candidates {
+        let candidates = ContainerCandidates {
             name: "db",
             inspected: inspected.map(composed),
             services: services.split_whitespace().map(composed).collect(),
@@ -200,7 +200,7 @@ fn status_and_events_give_the_state_of_a_pod() {
     ] {
         let events: List<Event> = replies("kubectl/events.json").remove(0);
         let manifest = pod(name).manifest;
-        let state = State::of_pod(&manifest).with_events(&manifest, events.items);
+        let state = WorkloadState::of_pod(&manifest).with_events(&manifest, events.items);
         assert_eq!((&*state.status, state.last_exit.map(|it| it.code)), (status, exit_code));
         assert_eq!([state.is_running, state.started.is_some()], [status == "Running"; 2], "{name}");
         assert_eq!(state.obstacle.as_ref().and_then(|it| it.split(':').next()), obstacle);

@@ -5,7 +5,7 @@ use std::fs::File;
 use std::io::{self, Write};
 
 use super::runner::join;
-use super::{Container, Error, Pod, State};
+use super::{Container, Error, Pod, WorkloadState};
 
 /// A container or a Pod, as its runtime described it.
 #[derive(Clone)]
@@ -36,10 +36,10 @@ impl Workload {
         join(&self.flags())
     }
 
-    pub(crate) fn state(&self) -> State {
+    pub(crate) fn state(&self) -> WorkloadState {
         match self {
-            Self::Container(container) => State::of_container(&container.inspect),
-            Self::Pod(pod) => State::of_pod(&pod.manifest),
+            Self::Container(container) => WorkloadState::of_container(&container.inspect),
+            Self::Pod(pod) => WorkloadState::of_pod(&pod.manifest),
         }
     }
 

@@ -10,7 +10,7 @@ use rustix::fs::{AtFlags, CWD, linkat};
 use tempfile::TempPath;
 
 use super::sync::sync_all;
-use super::{Owner, parent_of};
+use super::{FileOwner, parent_of};
 use crate::base::os::temporary_path::TemporaryPath;
 
 /// A file that appears at its path only when it is complete. Dropping it discards the content.
@@ -23,7 +23,7 @@ pub(crate) struct AtomicFile {
     temporary: Option<TemporaryPath>,
     file: File,
     replace: bool,
-    owner: Option<Owner>,
+    owner: Option<FileOwner>,
 }
 
 impl AtomicFile {
@@ -87,7 +87,7 @@ impl AtomicFile {
     }
 
     /// Gives the file to `owner` before it gets its name.
-    pub(crate) fn owned_by(mut self, owner: Option<Owner>) -> Self {
+    pub(crate) fn owned_by(mut self, owner: Option<FileOwner>) -> Self {
         self.owner = owner;
         self
     }

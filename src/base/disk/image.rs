@@ -101,12 +101,12 @@ pub(super) fn check_range(
 
 /// An image backed by a vector.
 #[derive(Debug, Clone)]
-pub struct Memory {
+pub struct MemoryImage {
     pub name: PathBuf,
     pub content: Vec<u8>,
 }
 
-impl Image for Memory {
+impl Image for MemoryImage {
     fn path(&self) -> &Path {
         &self.name
     }
@@ -128,7 +128,7 @@ mod tests {
 
     #[test]
     fn range_past_the_end_is_rejected_without_allocating() {
-        let image = Memory { name: "db".into(), content: vec![7; 10] };
+        let image = MemoryImage { name: "db".into(), content: vec![7; 10] };
         assert_eq!(image.bytes(2, 3).unwrap(), &[7, 7, 7][..]);
         for (offset, length) in [(0, 11), (11, 0), (u64::MAX, 1), (5, usize::MAX)] {
             assert!(matches!(image.bytes(offset, length), Err(Error::PastEnd { .. })));

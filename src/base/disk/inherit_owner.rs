@@ -3,7 +3,7 @@
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use super::{Error, Handle, Name, OnDisk, Open, Owner, Storage, parent_of};
+use super::{Error, FileOwner, Handle, Name, OnDisk, Open, Storage, parent_of};
 
 /// Gives each file that root creates to the owner of its directory.
 #[derive(Debug, Clone, Copy)]
@@ -14,7 +14,7 @@ impl Storage for InheritOwner {
         let handle = self.0.open(path, open)?;
         // Only an exclusive creation proves that the name is not a link to some other file.
         if let (Open::New(_), Some(file)) = (open, handle.file())
-            && let Some(owner) = Owner::of_target(parent_of(path))
+            && let Some(owner) = FileOwner::of_target(parent_of(path))
         {
             let failed = |source| Error::Failed { operation: "chown", file: path.into(), source };
             owner.take_file(file).map_err(failed)?;

@@ -1,7 +1,7 @@
 //! File access for the readers and writers of etcd's formats.
 //!
 //! Readers see a file as an [`Image`], which is [`Mapped`] into memory, [`Positioned`] for
-//! `pread`, or held in [`Memory`]. [`Fields`] decodes fixed-width integers from its bytes.
+//! `pread`, or held in [`MemoryImage`]. [`Fields`] decodes fixed-width integers from its bytes.
 //!
 //! Writers go through the [`Storage`] trait, which [`OnDisk`] implements for the real filesystem.
 //! The `test-util` feature adds `InMemory` and the crash-injecting `Simulator`, for this crate's
@@ -35,12 +35,12 @@ pub use error::{Corrupt, Error};
 pub(crate) use exchange::Exchange;
 pub use fields::{Fields, Short};
 pub use image::Image;
-pub(crate) use image::{Memory, has_large_hole};
+pub(crate) use image::{MemoryImage, has_large_hole};
 pub(crate) use inherit_owner::InheritOwner;
 pub(crate) use lockable::Lockable;
 pub(crate) use mapped::Mapped;
 pub use open::{image, open_read_only};
-pub(crate) use owner::Owner;
+pub(crate) use owner::FileOwner;
 pub(crate) use positioned::Positioned;
 pub use real::OnDisk;
 pub(crate) use sparse::copy_sparse;

@@ -11,13 +11,13 @@ use rustix::fs::{CWD, Dir, Mode, OFlags, openat};
 use super::{Error, sync_all};
 
 #[derive(Debug, Clone, Copy)]
-pub(crate) struct Owner {
+pub(crate) struct FileOwner {
     user: u32,
     /// `None` leaves the group as it is.
     group: Option<u32>,
 }
 
-impl Owner {
+impl FileOwner {
     /// Returns the owner of `directory` if this process is root and the owner is not.
     pub(crate) fn of_target(directory: &Path) -> Option<Self> {
         let metadata = directory.metadata().ok()?;

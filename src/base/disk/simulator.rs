@@ -38,7 +38,7 @@ use super::{Error, Exchange, Handle, Name, Open, Storage};
 
 /// An error to inject.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Fault {
+pub enum DiskFault {
     /// ENOSPC. A write writes nothing.
     NoSpace,
     /// EIO. A write may write a prefix of its data.
@@ -75,7 +75,7 @@ struct State {
     /// All files and directories, by node number. Node 0 is the root.
     nodes: Vec<Node>,
     operations: u64,
-    faults: BTreeMap<u64, Fault>,
+    faults: BTreeMap<u64, DiskFault>,
     stop_at: Option<u64>,
     stopped: bool,
     history: Vec<String>,
@@ -89,7 +89,7 @@ enum Node {
 
 enum Step {
     Succeed,
-    Fail(Fault),
+    Fail(DiskFault),
     /// The machine stops during the operation.
     Stop,
 }
@@ -123,7 +123,7 @@ impl Simulator {
     }
 
     /// Makes the operation with the given number fail.
-    pub fn fail_at(&self, operation: u64, fault: Fault) {
+    pub fn fail_at(&self, operation: u64, fault: DiskFault) {
         self.state().faults.insert(operation, fault);
     }
 
@@ -286,11 +286,11 @@ fn stopped(operation: &'static str, path: &Path) -> Error {
     Error::Failed { operation, file: path.to_owned(), source }
 }
 
-impl Fault {
+impl DiskFault {
     fn error(self, operation: &'static str, path: &Path) -> Error {
         let errno = match self {
-            Fault::NoSpace | Fault::Short => rustix::io::Errno::NOSPC,
-            Fault::Io => rustix::io::Errno::IO,
+            DiskFault::NoSpace | DiskFault::Short => rustix::io::Errno::NOSPC,
+            DiskFault::Io => rustix::io::Errno::IO,
         };
         Error::Failed { operation, file: path.to_owned(), source: errno.into() }
     }

@@ -7,5 +7,5 @@
 mod text;
 mod url;
 
-pub(crate) use text::{Excerpt, Origin, clip, is_key_data, truncate};
+pub(crate) use text::{Excerpt, TextOrigin, clip, is_key_data, truncate};
 pub(crate) use url::Url;

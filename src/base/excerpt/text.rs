@@ -13,7 +13,7 @@ pub(crate) struct Excerpt(String);
 
 /// Who wrote a text. That decides how much of it could be a secret.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Origin {
+pub(crate) enum TextOrigin {
     /// The value of a setting.
     Setting,
     /// An error of etcd whose form is known.
@@ -30,10 +30,10 @@ impl Excerpt {
     /// Redacts, escapes and cuts the first line of `text`.
     ///
     /// A runtime's error also keeps its last line, which has the output of a failed mount.
-    pub(crate) fn new(text: &str, origin: Origin) -> Self {
+    pub(crate) fn new(text: &str, origin: TextOrigin) -> Self {
         let mut lines = text.trim_end().lines().map(|line| Self::of_line(line, origin));
         let first = lines.next().unwrap_or(Self(String::new()));
-        if origin == Origin::Runtime
+        if origin == TextOrigin::Runtime
             && let Some(last) = lines.next_back()
         {
             return first.with_cause(&last);
@@ -41,15 +41,15 @@ impl Excerpt {
         first
     }
 
-    fn of_line(line: &str, origin: Origin) -> Self {
+    fn of_line(line: &str, origin: TextOrigin) -> Self {
         let (text, reason) = split_reason(line.trim());
         let text = without_logins(&hide(&*SECRETS, text.to_owned()));
         let (text, max_bytes) = match origin {
-            Origin::Setting => (text, 64 << 10),
-            Origin::Known => (text, MAX_TEXT_BYTES),
-            Origin::Message => (hide_values(text), MAX_TEXT_BYTES),
-            Origin::Runtime => (hide_commands(&text), 2 * MAX_TEXT_BYTES),
-            Origin::Unknown => {
+            TextOrigin::Setting => (text, 64 << 10),
+            TextOrigin::Known => (text, MAX_TEXT_BYTES),
+            TextOrigin::Message => (hide_values(text), MAX_TEXT_BYTES),
+            TextOrigin::Runtime => (hide_commands(&text), 2 * MAX_TEXT_BYTES),
+            TextOrigin::Unknown => {
                 (hide_values(hide(&*LABELS, hide(&*COMMANDS, text))), MAX_TEXT_BYTES)
             }
         };
@@ -292,46 +292,50 @@ mod tests {
     #[test]
     fn reason_outlives_the_secret_before_it() {
         for (origin, text, expected) in [
-            (Origin::Unknown, "Token is expired", "Token is expired"),
+            (TextOrigin::Unknown, "Token is expired", "Token is expired"),
             (
-                Origin::Unknown,
+                TextOrigin::Unknown,
                 "failed to parse jwt token: crypto/rsa: verification error",
                 "failed to parse jwt token: crypto/rsa: verification error",
             ),
-            (Origin::Unknown, "password: expired", "password: [hidden]"),
-            (Origin::Unknown, "token canary is invalid", "token [hidden]"),
+            (TextOrigin::Unknown, "password: expired", "password: [hidden]"),
+            (TextOrigin::Unknown, "token canary is invalid", "token [hidden]"),
             (
-                Origin::Runtime,
+                TextOrigin::Runtime,
                 r#"exec: "etcd --discovery-password a b": executable file not found in $PATH: unknown"#,
                 r#"exec: "etcd --discovery-password [hidden]: executable file not found in $PATH: unknown"#,
             ),
-            (Origin::Runtime, r#"secret "certs" not found"#, r#"secret "certs" not found"#),
+            (TextOrigin::Runtime, r#"secret "certs" not found"#, r#"secret "certs" not found"#),
             (
-                Origin::Runtime,
+                TextOrigin::Runtime,
                 "iptables --wait -t nat: iptables: No chain/target/match by that name",
                 "iptables --wait [hidden]: No chain/target/match by that name",
             ),
             (
-                Origin::Runtime,
+                TextOrigin::Runtime,
                 "Authorization: Bearer canary: denied",
                 "Authorization: Bearer [hidden] denied",
             ),
-            (Origin::Runtime, "data: user=a,pass=b: denied", "data: user=a,pass=[hidden] denied"),
             (
-                Origin::Known,
+                TextOrigin::Runtime,
+                "data: user=a,pass=b: denied",
+                "data: user=a,pass=[hidden] denied",
+            ),
+            (
+                TextOrigin::Known,
                 r#"parse "http://root:canary": invalid port ":canary" after host"#,
                 r#"parse "[hidden]": invalid port "[hidden]" after host"#,
             ),
-            (Origin::Known, "dial http://u:p@a/b@c:1", "dial http://[hidden]@c:1"),
-            (Origin::Known, "open canary: no such file", "open [hidden]: no such file"),
-            (Origin::Known, "open can/ary+: no such file", "open [hidden]: no such file"),
-            (Origin::Known, "open tls/a.key: no such file", "open tls/a.key: no such file"),
+            (TextOrigin::Known, "dial http://u:p@a/b@c:1", "dial http://[hidden]@c:1"),
+            (TextOrigin::Known, "open canary: no such file", "open [hidden]: no such file"),
+            (TextOrigin::Known, "open can/ary+: no such file", "open [hidden]: no such file"),
+            (TextOrigin::Known, "open tls/a.key: no such file", "open tls/a.key: no such file"),
             (
-                Origin::Runtime,
+                TextOrigin::Runtime,
                 "mount failed\nMounting arguments: -o canary\nOutput: access denied by server\n",
                 "mount failed: Output: access denied by server",
             ),
-            (Origin::Known, "a\u{1b}[2J\nb", r"a\u{1b}[2J"),
+            (TextOrigin::Known, "a\u{1b}[2J\nb", r"a\u{1b}[2J"),
         ] {
             assert_eq!(&*Excerpt::new(text, origin), expected);
         }
@@ -341,7 +345,7 @@ mod tests {
     fn flag_in_place_of_the_program_keeps_its_name() {
         let redact = |program: &str| {
             let text = format!("exec: {program}: executable file not found in $PATH: unknown");
-            let excerpt = Excerpt::new(&text, Origin::Runtime);
+            let excerpt = Excerpt::new(&text, TextOrigin::Runtime);
             excerpt["exec: ".len()..].split(": executable").next().unwrap().to_owned()
         };
         for (program, expected) in [
@@ -365,7 +369,7 @@ mod tests {
 
     #[test]
     fn addresses_lose_only_their_logins() {
-        let redact = |text| Excerpt::new(text, Origin::Known).to_string();
+        let redact = |text| Excerpt::new(text, TextOrigin::Known).to_string();
         for (text, expected) in [
             ("http://a:1,https://u:p@b:2/x", "http://a:1,https://[hidden]@b:2/x"),
             ("m=http://u:p/q@a:1", "m=http://[hidden]@a:1"),

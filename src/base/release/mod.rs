@@ -13,5 +13,5 @@ pub(crate) use etcd_version::{EtcdVersion, skipped_minor};
 pub(crate) use supported::{
     API_VERSION, MIGRATABLE, Minors, NEWEST, READABLE, RELEASED, UPGRADE_TARGETS, WRITABLE,
 };
-pub(crate) use version::Support;
 pub use version::Version;
+pub(crate) use version::VersionSupport;

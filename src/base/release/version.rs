@@ -18,7 +18,7 @@ pub struct Version {
 
 /// How far the offline tools know a stored version.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Support {
+pub(crate) enum VersionSupport {
     Known,
     /// A later release, whose files may differ in any way.
     Unknown,
@@ -28,19 +28,19 @@ pub(crate) enum Support {
 
 impl Version {
     /// Classifies a cluster version.
-    pub(crate) fn support(&self) -> Support {
+    pub(crate) fn support(&self) -> VersionSupport {
         const NEWEST: i64 = READABLE.newest;
         match (self.major, self.minor) {
-            (3, 0..=NEWEST) => Support::Known,
+            (3, 0..=NEWEST) => VersionSupport::Known,
             // One changed byte gives a current minor version under another major version.
-            (..3, _) | (_, ..0 | 4..=NEWEST) => Support::Invalid,
-            _ => Support::Unknown,
+            (..3, _) | (_, ..0 | 4..=NEWEST) => VersionSupport::Invalid,
+            _ => VersionSupport::Unknown,
         }
     }
 
     /// Classifies a storage version. etcd rejects one below 3.5.
-    pub(crate) fn storage_support(&self) -> Support {
-        if (self.major, self.minor) < (3, 5) { Support::Invalid } else { self.support() }
+    pub(crate) fn storage_support(&self) -> VersionSupport {
+        if (self.major, self.minor) < (3, 5) { VersionSupport::Invalid } else { self.support() }
     }
 
     pub fn new(major: i64, minor: i64, patch: i64) -> Self {
@@ -107,9 +107,9 @@ mod tests {
     #[test]
     fn later_versions_are_unknown_and_not_invalid() {
         let support = |text| Version::parse(text).unwrap().storage_support();
-        assert_eq!(["3.5.0", "3.8.0"].map(support), [Support::Known; 2]);
-        assert_eq!(["3.9.0", "3.14.0", "4.0.0"].map(support), [Support::Unknown; 3]);
-        assert_eq!(["3.4.0", "2.9.0", "7.6.0"].map(support), [Support::Invalid; 3]);
+        assert_eq!(["3.5.0", "3.8.0"].map(support), [VersionSupport::Known; 2]);
+        assert_eq!(["3.9.0", "3.14.0", "4.0.0"].map(support), [VersionSupport::Unknown; 3]);
+        assert_eq!(["3.4.0", "2.9.0", "7.6.0"].map(support), [VersionSupport::Invalid; 3]);
     }
 
     #[test]

@@ -10,19 +10,19 @@ use x509_parser::prelude::{ParsedExtension, X509Certificate};
 use super::certificate::{CertificateInfo, parse};
 use super::error::{Error, certificate_problem};
 use super::pem::PemFile;
-use super::policy::{Usage, check_usage};
+use super::policy::{CertificateUsage, check_usage};
 use super::roots::Roots;
 
 /// The certificates that a server presented or that a file holds, leaf first.
 #[derive(Debug, Clone)]
-pub(crate) struct Chain {
+pub(crate) struct CertificateChain {
     pub(crate) leaf: CertificateInfo,
     certificates: Vec<CertificateDer<'static>>,
 }
 
 /// Why a set of roots does not vouch for a chain.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) enum Distrust {
+pub(crate) enum ChainDistrust {
     UnknownAuthority,
     /// The leaf or one of its CAs expired at this Unix time.
     Expired(i64),
@@ -30,7 +30,7 @@ pub(crate) enum Distrust {
     Other(String),
 }
 
-impl Chain {
+impl CertificateChain {
     /// Returns `None` if the leaf is missing or malformed.
     pub(crate) fn new(certificates: Vec<CertificateDer<'static>>) -> Option<Self> {
         Some(Self { leaf: CertificateInfo::parse(certificates.first()?)?, certificates })
@@ -46,7 +46,7 @@ impl Chain {
     }
 
     /// Returns whether the leaf's extended key usage is absent or includes `usage`.
-    pub(crate) fn allows(&self, usage: Usage) -> bool {
+    pub(crate) fn allows(&self, usage: CertificateUsage) -> bool {
         self.parsed().next().is_some_and(|leaf| check_usage(&leaf, usage).is_ok())
     }
 
@@ -83,15 +83,20 @@ impl Chain {
     }
 
     /// Validates the chain at a Unix time. Host names are not checked.
-    pub(crate) fn verify(&self, roots: &Roots, usage: Usage, time: i64) -> Result<(), Distrust> {
+    pub(crate) fn verify(
+        &self,
+        roots: &Roots,
+        usage: CertificateUsage,
+        time: i64,
+    ) -> Result<(), ChainDistrust> {
         let time = UnixTime::since_unix_epoch(Duration::from_secs(time.max(0).cast_unsigned()));
         let result = roots.verify(&self.certificates[0], &self.certificates[1..], usage, time);
         result.map_err(|error| match error {
-            CertificateError::UnknownIssuer => Distrust::UnknownAuthority,
+            CertificateError::UnknownIssuer => ChainDistrust::UnknownAuthority,
             CertificateError::ExpiredContext { not_after, .. } => {
-                Distrust::Expired(not_after.as_secs().cast_signed())
+                ChainDistrust::Expired(not_after.as_secs().cast_signed())
             }
-            other => Distrust::Other(certificate_problem(&other)),
+            other => ChainDistrust::Other(certificate_problem(&other)),
         })
     }
 }

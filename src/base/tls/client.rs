@@ -9,7 +9,7 @@ use tokio_rustls::rustls::pki_types::{CertificateDer, ServerName, UnixTime};
 use tokio_rustls::rustls::{CertificateError, DigitallySignedStruct, Error, SignatureScheme};
 
 use super::certificate::CertificateInfo;
-use super::policy::Usage;
+use super::policy::CertificateUsage;
 use super::roots::Roots;
 use super::signature;
 
@@ -38,7 +38,7 @@ impl ServerCertVerifier for ServerVerifier {
             chain.get_or_init(|| presented.map(|der| der.clone().into_owned()).collect());
         }
         if let Self::Roots(roots) = self {
-            roots.verify(leaf, intermediates, Usage::Server, now)?;
+            roots.verify(leaf, intermediates, CertificateUsage::Server, now)?;
             let info = CertificateInfo::parse(leaf).ok_or(CertificateError::BadEncoding)?;
             if !info.is_valid_for(&name.to_str()) {
                 let expected = name.to_owned();

@@ -36,14 +36,14 @@ mod signature;
 
 pub(crate) use authority::MutualTlsFiles;
 pub(crate) use certificate::{CertificateInfo, common_name};
-pub(crate) use chain::{Chain, Distrust};
+pub(crate) use chain::{CertificateChain, ChainDistrust};
 pub(crate) use client::ServerVerifier;
 pub(crate) use error::{Error, describe, handshake_error, io_text};
 pub(crate) use observer::{Greeting, Handshake, observe_handshake};
 pub(crate) use pem::{PemFile, read_certificates};
-pub(crate) use policy::Usage;
+pub(crate) use policy::CertificateUsage;
 pub(crate) use protocol::{CipherSuite, Protocol, provider};
-pub(crate) use revocation::Revoked;
+pub(crate) use revocation::RevokedSerials;
 pub(crate) use roots::Roots;
 pub(crate) use self_signed::self_signed;
 pub(crate) use server::{ClientAuth, KeyPairFiles, server_config};

@@ -10,14 +10,14 @@ use tokio_rustls::rustls::pki_types::ServerName;
 use tokio_rustls::rustls::sign::CertifiedKey;
 use tokio_rustls::rustls::{AlertDescription, ClientConfig, Error, SignatureScheme};
 
-use super::chain::Chain;
+use super::chain::CertificateChain;
 use super::client::ServerVerifier;
 use super::protocol::provider;
 
 /// The server's half of a handshake. Nothing in it is verified.
 #[derive(Debug, Clone)]
 pub(crate) struct Handshake {
-    pub(crate) chain: Chain,
+    pub(crate) chain: CertificateChain,
     /// The DER-encoded subjects of the CAs whose client certificates the server accepts. `None` if
     /// it asks for no certificate.
     pub(crate) client_authorities: Option<Vec<Vec<u8>>>,
@@ -60,7 +60,7 @@ pub(crate) async fn observe_handshake(
     let Ok(name) = ServerName::try_from(host.to_owned()) else { return Greeting::None };
     // A TLS 1.2 server that requires a certificate ends the handshake, but has shown its own.
     let result = TlsConnector::from(Arc::new(config)).connect(name, stream).await;
-    match certificates.get().cloned().and_then(Chain::new) {
+    match certificates.get().cloned().and_then(CertificateChain::new) {
         Some(chain) => {
             Greeting::Handshake(Handshake { chain, client_authorities: request.0.get().cloned() })
         }

@@ -13,7 +13,7 @@ use tokio_rustls::rustls::pki_types::{CertificateDer, UnixTime};
 use super::aws_lc::{self, Rejection};
 use super::certificate::parse;
 use super::error::rejected;
-use super::policy::{self, Usage};
+use super::policy::{self, CertificateUsage};
 use super::protocol::provider;
 
 /// Bounds the search, because certificates with one name can be ordered in many ways.
@@ -23,7 +23,7 @@ const MAX_PARTIAL_PATHS: usize = 100;
 pub(super) struct Peer<'a> {
     pub(super) leaf: &'a CertificateDer<'a>,
     pub(super) intermediates: &'a [CertificateDer<'a>],
-    pub(super) usage: Usage,
+    pub(super) usage: CertificateUsage,
     pub(super) now: UnixTime,
 }
 
@@ -80,8 +80,8 @@ impl Peer<'_> {
         let leaf = webpki::EndEntityCert::try_from(self.leaf).map_err(|_| None)?;
         let algorithms = provider().signature_verification_algorithms.all;
         let usage = match self.usage {
-            Usage::Server => webpki::KeyUsage::server_auth(),
-            Usage::Client => webpki::KeyUsage::client_auth(),
+            CertificateUsage::Server => webpki::KeyUsage::server_auth(),
+            CertificateUsage::Client => webpki::KeyUsage::client_auth(),
         };
         let failure = Cell::new(None);
         let confirm = |path: &webpki::VerifiedPath<'_>| {

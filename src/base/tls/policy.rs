@@ -30,12 +30,12 @@ const KNOWN_CRITICAL: [oid::Oid<'static>; 10] = [
 
 /// The role in which a peer presents its certificate.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Usage {
+pub(crate) enum CertificateUsage {
     Server,
     Client,
 }
 
-impl Usage {
+impl CertificateUsage {
     /// Returns the name of the extended key usage.
     pub(crate) fn name(self) -> &'static str {
         match self {
@@ -46,7 +46,7 @@ impl Usage {
 }
 
 /// Checks a validated chain of DER certificates, leaf first.
-pub(super) fn check(chain: &[&[u8]], usage: Usage) -> Result<(), CertificateError> {
+pub(super) fn check(chain: &[&[u8]], usage: CertificateUsage) -> Result<(), CertificateError> {
     let chain: Vec<_> = chain.iter().map(|der| parse(der)).collect::<Result<_, _>>()?;
     for certificate in &chain {
         check_fields(certificate)?;
@@ -124,13 +124,13 @@ fn is_well_formed(name: &GeneralName<'_>) -> bool {
 /// `anyExtendedKeyUsage`, and it tests the leaf's key usage bits.
 pub(super) fn check_usage(
     certificate: &X509Certificate<'_>,
-    usage: Usage,
+    usage: CertificateUsage,
 ) -> Result<(), CertificateError> {
     let extension = certificate.extended_key_usage().map_err(|_| CertificateError::BadEncoding)?;
     let Some(allowed) = extension.map(|extension| extension.value) else { return Ok(()) };
     let listed = match usage {
-        Usage::Server => allowed.server_auth,
-        Usage::Client => allowed.client_auth,
+        CertificateUsage::Server => allowed.server_auth,
+        CertificateUsage::Client => allowed.client_auth,
     };
     if listed || allowed.any { Ok(()) } else { Err(CertificateError::InvalidPurpose) }
 }

@@ -13,9 +13,9 @@ use super::pem::PemFile;
 ///
 /// As in etcd, the file is trusted configuration: its issuer, signature and dates are not checked.
 #[derive(Debug)]
-pub(crate) struct Revoked(HashSet<BigUint>);
+pub(crate) struct RevokedSerials(HashSet<BigUint>);
 
-impl Revoked {
+impl RevokedSerials {
     /// Parses one or more lists, in DER or PEM.
     pub(crate) fn parse(file: &PemFile) -> Result<Self, Error> {
         let der = if file.has_blocks() {

@@ -7,7 +7,7 @@ use super::certificate::parse;
 use super::error::{Error, rejected};
 use super::path::Peer;
 use super::pem::PemFile;
-use super::policy::{Usage, may_issue};
+use super::policy::{CertificateUsage, may_issue};
 
 /// Bounds the work that one handshake can cause.
 const MAX_INTERMEDIATES: usize = 32;
@@ -68,7 +68,7 @@ impl Roots {
         &self,
         leaf: &CertificateDer<'_>,
         intermediates: &[CertificateDer<'_>],
-        usage: Usage,
+        usage: CertificateUsage,
         now: UnixTime,
     ) -> Result<(), CertificateError> {
         if intermediates.len() > MAX_INTERMEDIATES {
@@ -110,7 +110,8 @@ mod tests {
         let fixtures = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/fixtures/tls");
         let read = |name: &str| PemFile::read(&fixtures.join(name)).unwrap();
         let roots = Roots::from_pem(&read("roots.crt")).unwrap();
-        let verify = |der: &[u8]| roots.verify(&der.into(), &[], Usage::Client, UnixTime::now());
+        let verify =
+            |der: &[u8]| roots.verify(&der.into(), &[], CertificateUsage::Client, UnixTime::now());
         let leaf = read("leaf.crt").certificates().unwrap().remove(0).to_vec();
         assert_eq!(verify(&leaf), Ok(()));
         for offset in 0..leaf.len() {

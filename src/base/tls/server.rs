@@ -15,10 +15,10 @@ use tokio_rustls::rustls::{
 use super::certificate::CertificateInfo;
 use super::error::{Error, rejected};
 use super::pem::PemFile;
-use super::policy::Usage;
+use super::policy::CertificateUsage;
 use super::protocol::Protocol;
 use super::reload::Reloading;
-use super::revocation::Revoked;
+use super::revocation::RevokedSerials;
 use super::roots::Roots;
 use super::signature;
 
@@ -97,14 +97,14 @@ impl ClientCas {
 #[derive(Debug)]
 struct ClientVerifier {
     cas: Reloading<ClientCas>,
-    revoked: Option<Reloading<Revoked>>,
+    revoked: Option<Reloading<RevokedSerials>>,
     allowed_hostnames: Vec<String>,
     allowed_common_names: Vec<String>,
 }
 
 impl ClientVerifier {
     fn new(auth: &ClientAuth) -> Result<Self, Error> {
-        let revoked = |path| Reloading::new(vec![path], |files| Revoked::parse(&files[0]));
+        let revoked = |path| Reloading::new(vec![path], |files| RevokedSerials::parse(&files[0]));
         Ok(Self {
             cas: Reloading::new(auth.ca.iter().cloned().collect(), ClientCas::parse)?,
             revoked: auth.crl.clone().map(revoked).transpose()?,
@@ -125,7 +125,7 @@ impl ClientCertVerifier for ClientVerifier {
         intermediates: &[CertificateDer<'_>],
         now: UnixTime,
     ) -> Result<ClientCertVerified, rustls::Error> {
-        self.cas.last_valid().roots.verify(leaf, intermediates, Usage::Client, now)?;
+        self.cas.last_valid().roots.verify(leaf, intermediates, CertificateUsage::Client, now)?;
         if let Some(revoked) = &self.revoked {
             // Reject every client while the list is unreadable, because it may hold new
             // revocations.

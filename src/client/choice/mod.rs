@@ -30,8 +30,8 @@ mod split;
 
 pub(crate) use grpc_proxy::is_proxy_list;
 pub(crate) use pin::ClusterPin;
-pub(super) use pin::Scope;
+pub(super) use pin::VoteScope;
 pub(crate) use probe::revision_read;
 pub(super) use probe::{ask_leader, ask_view, is_final};
 pub(super) use ranking::majority;
-pub(crate) use ranking::{Candidate, Standing};
+pub(crate) use ranking::{Candidate, EndpointStanding};

@@ -11,9 +11,9 @@ use std::time::Duration;
 use tokio::time::Instant;
 
 use super::poll::{Pace, Purpose, vet};
-use super::ranking::{Candidate, Standing, majority};
+use super::ranking::{Candidate, EndpointStanding, majority};
 use crate::base::diagnostic::Diagnostic;
-use crate::client::state::core::{Core, Options};
+use crate::client::state::core::{Core, HandleOptions};
 use crate::client::{Client, Error};
 
 /// How long calls use an endpoint that the vote did not confirm only if the others fail.
@@ -26,7 +26,7 @@ type Warn = Box<dyn Fn(&Diagnostic) + Send + Sync>;
 
 /// How many endpoints a vote must check for a split.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(in crate::client) enum Scope {
+pub(in crate::client) enum VoteScope {
     /// One is enough. With a password, that saves a call to each endpoint.
     OneEndpoint,
     AllEndpoints,
@@ -131,16 +131,18 @@ impl ClusterPin {
         state.exclusion(endpoint, cluster_id)?.doubt()
     }
 
-    pub(in crate::client) fn needs_vote(&self, scope: Scope) -> bool {
+    pub(in crate::client) fn needs_vote(&self, scope: VoteScope) -> bool {
         let state = self.state();
-        state.voted_at.is_none() || scope == Scope::AllEndpoints && state.only_checked.is_some()
+        state.voted_at.is_none() || scope == VoteScope::AllEndpoints && state.only_checked.is_some()
     }
 
     pub(super) fn finish_vote(&self, candidates: &[Candidate]) {
         let mut state = self.state();
         state.voted_at = Some(Instant::now());
         state.only_checked = None;
-        for split in candidates.iter().filter(|each| matches!(each.standing, Standing::Split)) {
+        for split in
+            candidates.iter().filter(|each| matches!(each.standing, EndpointStanding::Split))
+        {
             state.members.remove(&split.endpoint);
         }
     }
@@ -165,13 +167,13 @@ impl ClusterPin {
         &self,
         core: &Arc<Core>,
         deadline: Option<Instant>,
-        scope: Scope,
+        scope: VoteScope,
     ) -> Result<(), Error> {
         let _gate = self.lock().await;
         if !self.needs_vote(scope) {
             return Ok(());
         }
-        let options = Options { deadline, ..Options::default() };
+        let options = HandleOptions { deadline, ..HandleOptions::default() };
         let client = Client { core: core.clone(), options };
         match vet(&client, Purpose::Calls(Pace::Quick, scope)).await {
             // A slow endpoint may settle the tie.
@@ -210,7 +212,7 @@ impl ClusterPin {
         }
         for candidate in candidates {
             let endpoint = candidate.endpoint.clone();
-            if matches!(candidate.standing, Standing::Split) {
+            if matches!(candidate.standing, EndpointStanding::Split) {
                 state.split.insert(endpoint);
             } else if candidate.is_unchecked() && candidate.view.cluster_id.is_some() {
                 state.members.insert(endpoint);
@@ -244,7 +246,9 @@ impl ClusterPin {
             }
             return Ok(());
         };
-        if matches!(stray.standing, Standing::Foreign(_)) && state.members.contains(endpoint) {
+        if matches!(stray.standing, EndpointStanding::Foreign(_))
+            && state.members.contains(endpoint)
+        {
             state.voted_at.take_if(|at| at.elapsed() >= REVOTE_INTERVAL);
         } else {
             drop(state);
@@ -260,7 +264,8 @@ impl ClusterPin {
 
     /// `is_listed` says whether the user listed the endpoint, and so can leave it out.
     pub(super) fn warn_about_delay(&self, slow: &Candidate, is_listed: bool, waited: Duration) {
-        let is_down = matches!(slow.standing, Standing::Silent | Standing::Unreachable(_));
+        let is_down =
+            matches!(slow.standing, EndpointStanding::Silent | EndpointStanding::Unreachable(_));
         let problem = if is_down { "did not respond" } else { "responded late" };
         // A member that is only slow is still needed for failover.
         let hint = (is_down && is_listed)
@@ -289,9 +294,9 @@ impl State {
         let standing = if let Some((id, pinned)) = cluster_id.zip(self.cluster_id)
             && id != pinned
         {
-            Standing::Foreign(id)
+            EndpointStanding::Foreign(id)
         } else if self.split.contains(endpoint) {
-            Standing::Split
+            EndpointStanding::Split
         } else {
             return None;
         };

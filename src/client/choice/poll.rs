@@ -6,9 +6,11 @@ use std::time::Duration;
 use futures_util::stream::{FuturesUnordered, StreamExt};
 use tokio::time::{Instant, timeout};
 
-use super::pin::Scope;
+use super::pin::VoteScope;
 use super::probe::{View, ask_view, ask_view_by_watch};
-use super::ranking::{Candidate, Standing, cluster_majority, mark_foreign, mark_foreign_by, sort};
+use super::ranking::{
+    Candidate, EndpointStanding, cluster_majority, mark_foreign, mark_foreign_by, sort,
+};
 use super::split::{confirm_one, mark_split};
 use crate::client::rpc::rpc_errors;
 use crate::client::state::login::Token;
@@ -38,7 +40,7 @@ pub(super) enum Pace {
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Purpose {
     /// Balanced calls need a cluster.
-    Calls(Pace, Scope),
+    Calls(Pace, VoteScope),
     /// The caller acts on single members, so it must also know which endpoints are proxies.
     Members(Pace),
 }
@@ -83,15 +85,15 @@ impl Client {
     }
 }
 
-async fn confirm(member: Client) -> Standing {
+async fn confirm(member: Client) -> EndpointStanding {
     // The read may use up the caller's deadline.
     let mut recheck = member.within(RECHECK_TIMEOUT);
     recheck.options.deadline = None;
     match member.confirm_current().await {
-        Ok(_) => Standing::Current,
-        Err(error) if error.is_text(rpc_errors::LEARNER) => Standing::Learner,
-        Err(_) if recheck.is_leaderless().await => Standing::Leaderless,
-        Err(error) => Standing::Unconfirmed(error),
+        Ok(_) => EndpointStanding::Current,
+        Err(error) if error.is_text(rpc_errors::LEARNER) => EndpointStanding::Learner,
+        Err(_) if recheck.is_leaderless().await => EndpointStanding::Leaderless,
+        Err(error) => EndpointStanding::Unconfirmed(error),
     }
 }
 
@@ -99,11 +101,11 @@ async fn confirm(member: Client) -> Standing {
 pub(super) async fn vet(client: &Client, purpose: Purpose) -> Result<Vec<Candidate>, Error> {
     let pin = &client.core.pin;
     let previous = pin.cluster_id();
-    let tries_one = purpose == Purpose::Calls(Pace::Quick, Scope::OneEndpoint)
+    let tries_one = purpose == Purpose::Calls(Pace::Quick, VoteScope::OneEndpoint)
         && previous.is_none()
         && client.core.login.can_log_in();
     let mut candidates = identify(client, purpose, tries_one, previous).await;
-    if candidates.iter().all(|each| matches!(each.standing, Standing::Unreachable(_))) {
+    if candidates.iter().all(|each| matches!(each.standing, EndpointStanding::Unreachable(_))) {
         return Ok(candidates);
     }
     let first = candidates.iter().find_map(|each| each.view.cluster_id);
@@ -140,8 +142,11 @@ async fn identify(
     previous: Option<u64>,
 ) -> Vec<Candidate> {
     let (Purpose::Calls(pace, _) | Purpose::Members(pace)) = purpose;
-    let silent =
-        |endpoint| Candidate { endpoint, standing: Standing::Silent, view: View::default() };
+    let silent = |endpoint| Candidate {
+        endpoint,
+        standing: EndpointStanding::Silent,
+        view: View::default(),
+    };
     let mut candidates: Vec<_> = client.endpoints().into_iter().map(silent).collect();
     let mut views = FuturesUnordered::new();
     for (at, candidate) in candidates.iter().enumerate() {
@@ -154,8 +159,8 @@ async fn identify(
     while let Ok(Some((at, view))) = timeout(wait, views.next()).await {
         let candidate = &mut candidates[at];
         (candidate.standing, candidate.view) = match view {
-            Ok(view) => (Standing::Unchecked, view),
-            Err(error) => (Standing::Unreachable(error), View::default()),
+            Ok(view) => (EndpointStanding::Unchecked, view),
+            Err(error) => (EndpointStanding::Unreachable(error), View::default()),
         };
         if candidates.iter().any(Candidate::is_unchecked) {
             if first_answer.get_or_insert_with(Instant::now).elapsed() >= NOTICEABLE_WAIT {
@@ -169,7 +174,7 @@ async fn identify(
     }
     if let Some(waited) = first_answer.map(|at| at.elapsed()).filter(|it| *it >= NOTICEABLE_WAIT) {
         for (at, each) in candidates.iter().enumerate() {
-            if slow.contains(&at) || matches!(each.standing, Standing::Silent) {
+            if slow.contains(&at) || matches!(each.standing, EndpointStanding::Silent) {
                 let is_listed = client.service_at(&each.endpoint).is_none();
                 client.core.pin.warn_about_delay(each, is_listed, waited);
             }
@@ -193,7 +198,8 @@ fn next_wait(candidates: &[Candidate], pace: Pace, previous: Option<u64>) -> Dur
     if pace == Pace::Thorough {
         return THOROUGH_WAIT;
     }
-    let silent = candidates.iter().filter(|each| matches!(each.standing, Standing::Silent)).count();
+    let silent =
+        candidates.iter().filter(|each| matches!(each.standing, EndpointStanding::Silent)).count();
     let margin = cluster_majority(candidates, previous).map_or(0, |cluster| cluster.margin);
     match silent.cmp(&margin) {
         Ordering::Less => GRACE,

@@ -12,9 +12,9 @@ use crate::client::grpc::duplex::Duplex;
 use crate::client::grpc::error::AttemptError;
 use crate::client::grpc::method::UnaryRpc;
 use crate::client::grpc::stub::Stub;
-use crate::client::layers::call::{Request, TokenChoice};
+use crate::client::layers::call::{CallRequest, TokenChoice};
 use crate::client::rpc::rpc_errors;
-use crate::client::state::core::Options;
+use crate::client::state::core::HandleOptions;
 use crate::client::state::login::Token;
 use crate::pb::etcdserverpb::watch_request::RequestUnion;
 use crate::pb::etcdserverpb::{
@@ -258,7 +258,7 @@ impl Client {
         F: Future<Output = Result<T, tonic::Status>> + Send + 'static,
     {
         let call = self.core.new_call(&self.options, StatusRequest {}.method());
-        self.core.execute(Request { call, token: TokenChoice::Fixed(token) }, ask).await
+        self.core.execute(CallRequest { call, token: TokenChoice::Fixed(token) }, ask).await
     }
 
     /// Makes a linearizable read, and returns a handle for the member that served it. That member
@@ -282,8 +282,11 @@ impl Client {
     pub(crate) async fn read_linearizably(&self) -> Result<(Self, Option<ResponseHeader>), Error> {
         let timeout =
             self.options.timeout.map_or(CONFIRM_TIMEOUT, |time| time.min(CONFIRM_TIMEOUT));
-        let options =
-            Options { timeout: Some(timeout), require_leader: Some(true), ..self.options.clone() };
+        let options = HandleOptions {
+            timeout: Some(timeout),
+            require_leader: Some(true),
+            ..self.options.clone()
+        };
         let read = revision_read();
         match self.core.unary(&options, read, TokenChoice::Current).await {
             Ok((reply, channel)) => Ok((self.at(&channel.endpoint.text), reply.header)),

@@ -8,7 +8,7 @@ use crate::client::cluster::members::reason;
 
 /// How far an endpoint can be trusted.
 #[derive(Debug, Clone)]
-pub(crate) enum Standing {
+pub(crate) enum EndpointStanding {
     /// A voter that served a linearizable read.
     Current,
     /// The member responds, and no read has finished.
@@ -31,37 +31,39 @@ pub(crate) enum Standing {
 #[derive(Debug, Clone)]
 pub(crate) struct Candidate {
     pub(crate) endpoint: String,
-    pub(crate) standing: Standing,
+    pub(crate) standing: EndpointStanding,
     pub(crate) view: View,
 }
 
 impl Candidate {
     pub(crate) fn is_current(&self) -> bool {
-        matches!(self.standing, Standing::Current)
+        matches!(self.standing, EndpointStanding::Current)
     }
 
     pub(super) fn is_unchecked(&self) -> bool {
-        matches!(self.standing, Standing::Unchecked)
+        matches!(self.standing, EndpointStanding::Unchecked)
     }
 
     /// Returns whether the endpoint may serve the chosen cluster's data, current or not.
     pub(crate) fn is_in_cluster(&self) -> bool {
-        !matches!(self.standing, Standing::Foreign(_) | Standing::Split)
+        !matches!(self.standing, EndpointStanding::Foreign(_) | EndpointStanding::Split)
     }
 
     /// Describes why the member's data may not be the cluster's current data.
     pub(crate) fn doubt(&self) -> Option<String> {
         let problem = match &self.standing {
-            Standing::Current => return None,
-            Standing::Unchecked | Standing::Silent => "did not respond in time".to_owned(),
-            Standing::Unconfirmed(error) => {
+            EndpointStanding::Current => return None,
+            EndpointStanding::Unchecked | EndpointStanding::Silent => {
+                "did not respond in time".to_owned()
+            }
+            EndpointStanding::Unconfirmed(error) => {
                 format!("cannot confirm its data with a leader ({})", reason(error))
             }
-            Standing::Learner => "is a learner".to_owned(),
-            Standing::Leaderless => "has no leader".to_owned(),
-            Standing::Split => "belongs to another cluster with the same ID".to_owned(),
-            Standing::Unreachable(error) => format!("was unreachable ({})", reason(error)),
-            Standing::Foreign(id) => format!("belongs to another cluster ({id:x})"),
+            EndpointStanding::Learner => "is a learner".to_owned(),
+            EndpointStanding::Leaderless => "has no leader".to_owned(),
+            EndpointStanding::Split => "belongs to another cluster with the same ID".to_owned(),
+            EndpointStanding::Unreachable(error) => format!("was unreachable ({})", reason(error)),
+            EndpointStanding::Foreign(id) => format!("belongs to another cluster ({id:x})"),
         };
         Some(format!("{} {problem}", self.endpoint))
     }
@@ -141,7 +143,7 @@ pub(super) fn mark_foreign_by(
     let cluster = cluster.map(|cluster| cluster.value).or(previous);
     for candidate in candidates.iter_mut() {
         if let Some(id) = candidate.view.cluster_id.filter(|id| Some(*id) != cluster) {
-            candidate.standing = Standing::Foreign(id);
+            candidate.standing = EndpointStanding::Foreign(id);
         }
     }
     Ok(cluster)
@@ -150,16 +152,16 @@ pub(super) fn mark_foreign_by(
 /// Sorts from most to least trusted. Current members keep the user's order, before any proxy.
 pub(super) fn sort(candidates: &mut [Candidate]) {
     candidates.sort_by_key(|each| match each.standing {
-        Standing::Current if !each.view.is_proxy => (0, Reverse(1)),
-        Standing::Current => (0, Reverse(0)),
+        EndpointStanding::Current if !each.view.is_proxy => (0, Reverse(1)),
+        EndpointStanding::Current => (0, Reverse(0)),
         // Without proof, the member with the newest data loses the least.
-        Standing::Unchecked
-        | Standing::Unconfirmed(_)
-        | Standing::Learner
-        | Standing::Leaderless => (1, Reverse(each.view.revision)),
-        Standing::Silent => (2, Reverse(0)),
-        Standing::Unreachable(_) => (3, Reverse(0)),
-        Standing::Split | Standing::Foreign(_) => (4, Reverse(0)),
+        EndpointStanding::Unchecked
+        | EndpointStanding::Unconfirmed(_)
+        | EndpointStanding::Learner
+        | EndpointStanding::Leaderless => (1, Reverse(each.view.revision)),
+        EndpointStanding::Silent => (2, Reverse(0)),
+        EndpointStanding::Unreachable(_) => (3, Reverse(0)),
+        EndpointStanding::Split | EndpointStanding::Foreign(_) => (4, Reverse(0)),
     });
 }
 
@@ -173,12 +175,12 @@ pub(super) mod tests {
             let digit =
                 |at: usize| word.chars().nth(at).and_then(|c| c.to_digit(10)).map(u64::from);
             let standing = match &word[..1] {
-                "c" => Standing::Current,
-                "u" => Standing::Unchecked,
-                "l" => Standing::Learner,
-                "n" => Standing::Leaderless,
-                "s" => Standing::Silent,
-                _ => Standing::Unreachable(Error::Closed),
+                "c" => EndpointStanding::Current,
+                "u" => EndpointStanding::Unchecked,
+                "l" => EndpointStanding::Learner,
+                "n" => EndpointStanding::Leaderless,
+                "s" => EndpointStanding::Silent,
+                _ => EndpointStanding::Unreachable(Error::Closed),
             };
             let revision = digit(3).unwrap_or(0).cast_signed();
             let view = View { cluster_id: digit(1), leader: digit(2), revision, ..View::default() };

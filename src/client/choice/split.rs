@@ -13,8 +13,8 @@ use futures_util::future::join_all;
 use tokio::time::sleep;
 
 use super::probe::{LeaderReply, ask_leader, ask_member_ids, ask_own_entry};
-use super::ranking::{Candidate, Standing, majority};
-use crate::client::state::core::Options;
+use super::ranking::{Candidate, EndpointStanding, majority};
+use crate::client::state::core::HandleOptions;
 use crate::client::state::login::Token;
 use crate::client::{Client, Error};
 
@@ -90,7 +90,7 @@ pub(super) async fn mark_split(
         if is_in_majority(candidate) || !(lacks(at, reference) || lacks(reference, at)) {
             continue;
         }
-        candidate.standing = Standing::Split;
+        candidate.standing = EndpointStanding::Split;
         // The client's token may have come from the side that is left out.
         if kept_token.value.is_some() {
             client.core.login.store(&kept_token);
@@ -119,7 +119,7 @@ async fn mark_twins(client: &Client, endpoints: &mut [(&mut Candidate, Token)]) 
         if let Some((kept, first)) = known().find(|(_, other)| other.id == entry.id)
             && (&first.name, &first.client_ur_ls) != (&entry.name, &entry.client_ur_ls)
         {
-            endpoints[at].0.standing = Standing::Split;
+            endpoints[at].0.standing = EndpointStanding::Split;
             // The client's token may have come from the side that is left out.
             if endpoints[kept].1.value.is_some() {
                 client.core.login.store(&endpoints[kept].1);
@@ -134,7 +134,11 @@ async fn member_ids(client: &Client, endpoint: &str, token: &Token) -> Option<Ve
 }
 
 async fn log_in(client: &Client) -> Result<(Token, Option<String>), Error> {
-    let options = Options { deadline: client.limit(), is_part_of_vote: true, ..Options::default() };
+    let options = HandleOptions {
+        deadline: client.limit(),
+        is_part_of_vote: true,
+        ..HandleOptions::default()
+    };
     client.core.login.obtain(&client.core, options).await
 }
 

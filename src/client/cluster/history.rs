@@ -5,12 +5,12 @@ use crate::pb::etcdserverpb::ResponseHeader;
 
 /// The cluster ID and the highest revision that a server has reported.
 #[derive(Debug, Clone, Copy, Default)]
-pub(crate) struct History {
+pub(crate) struct ClusterHistory {
     cluster_id: u64,
     revision: i64,
 }
 
-impl History {
+impl ClusterHistory {
     /// Records the header of a reply from any member, which may lag.
     ///
     /// # Errors
@@ -28,8 +28,8 @@ impl History {
         Ok(())
     }
 
-    /// Like [`History::observe`], for a linearizable request that was sent after every recorded
-    /// reply had arrived. Also fails if its revision is lower.
+    /// Like [`ClusterHistory::observe`], for a linearizable request that was sent after every
+    /// recorded reply had arrived. Also fails if its revision is lower.
     pub(crate) fn confirm(&mut self, header: Option<ResponseHeader>) -> Result<(), Error> {
         self.observe(header)?;
         match header {
@@ -56,7 +56,7 @@ mod tests {
         let header = |cluster_id, revision| {
             Some(ResponseHeader { cluster_id, revision, ..Default::default() })
         };
-        let mut history = History::default();
+        let mut history = ClusterHistory::default();
         for (cluster_id, revision) in [(7, 20), (7, 15), (0, 99)] {
             history.observe(header(cluster_id, revision)).unwrap();
         }

@@ -8,7 +8,7 @@ use futures_util::future::{self, Either, join_all, select_ok};
 
 use crate::base::diagnostic::Diagnostic;
 use crate::base::excerpt::Url;
-use crate::client::choice::{Candidate, Standing, majority};
+use crate::client::choice::{Candidate, EndpointStanding, majority};
 use crate::client::transport::endpoint::Endpoint;
 use crate::client::{Cause, Client, Error};
 use crate::pb::etcdserverpb::{
@@ -102,7 +102,7 @@ struct ClientUrls {
 
 /// The endpoint that was chosen for a member, and the result of probing it.
 #[derive(Debug, Clone)]
-pub(crate) struct Location {
+pub(crate) struct LocatedMember {
     pub(crate) endpoint: String,
     /// The member's status, or why it is unreachable.
     pub(crate) status: Result<StatusResponse, String>,
@@ -114,7 +114,7 @@ pub(crate) struct Location {
     own_url_connects: Option<bool>,
 }
 
-impl Location {
+impl LocatedMember {
     /// Returns whether the member was not reached because none of its own URLs connects.
     pub(crate) fn is_out_of_reach(&self) -> bool {
         self.status.is_err() && self.own_url_connects == Some(false)
@@ -127,7 +127,7 @@ pub(crate) const OUTSIDE_HINT: &str =
 
 /// Returns whether this machine is outside the members' network, as behind a tunnel: no member's own
 /// URL connects, not even that of a member that answers. The silence of the others then says nothing.
-pub(crate) fn is_outside<'l>(locations: impl IntoIterator<Item = &'l Location>) -> bool {
+pub(crate) fn is_outside<'l>(locations: impl IntoIterator<Item = &'l LocatedMember>) -> bool {
     let tried: Vec<_> =
         locations.into_iter().filter(|location| location.own_url_connects.is_some()).collect();
     tried.iter().all(|location| location.own_url_connects == Some(false))
@@ -149,8 +149,10 @@ impl Topology {
             .iter()
             .any(|each| each.is_in_cluster() && each.view.leader.is_some_and(|id| id != 0));
         let is_slow = |each: &mut Candidate| match each.standing {
-            Standing::Silent => true,
-            Standing::Unchecked => has_leader && each.view.leader == Some(0) && !each.view.is_proxy,
+            EndpointStanding::Silent => true,
+            EndpointStanding::Unchecked => {
+                has_leader && each.view.leader == Some(0) && !each.view.is_proxy
+            }
             _ => false,
         };
         let slow = vetted.extract_if(.., is_slow).map(|each| each.endpoint).collect();
@@ -160,7 +162,7 @@ impl Topology {
     async fn from_vetted(client: &Client, vetted: Vec<Candidate>) -> Result<Self, Error> {
         let seeds: Vec<Probe> = join_all(vetted.iter().map(async |candidate| {
             let status = match &candidate.standing {
-                Standing::Unreachable(error) => Err(error.clone()),
+                EndpointStanding::Unreachable(error) => Err(error.clone()),
                 _ => client.at(&candidate.endpoint).status().await,
             };
             (candidate.endpoint.clone(), status)
@@ -214,8 +216,8 @@ impl Topology {
             vetted.iter().filter(|each| test(each)).map(|each| each.endpoint.clone()).collect()
         };
         Self {
-            foreign: with(|each| matches!(each.standing, Standing::Foreign(_))),
-            split: with(|each| matches!(each.standing, Standing::Split)),
+            foreign: with(|each| matches!(each.standing, EndpointStanding::Foreign(_))),
+            split: with(|each| matches!(each.standing, EndpointStanding::Split)),
             proxies: with(|each| each.view.is_proxy),
             ..Self::default()
         }
@@ -225,10 +227,10 @@ impl Topology {
     pub(crate) async fn locate_all(
         client: &Client,
         list: MemberListResponse,
-    ) -> Result<Vec<(Member, Location)>, Error> {
+    ) -> Result<Vec<(Member, LocatedMember)>, Error> {
         let vetted = client.vet_endpoints().await?;
         let seeds = join_all(vetted.iter().map(async |each| {
-            let status = if let Standing::Unreachable(error) = &each.standing {
+            let status = if let EndpointStanding::Unreachable(error) = &each.standing {
                 Err(error.clone())
             } else if client.service_at(&each.endpoint).is_some() {
                 // A stopped container may be a removed member. `locate` waits for the listed ones.
@@ -254,7 +256,7 @@ impl Topology {
     ///
     /// Prefers a URL that only this member advertises. Any other address is only a fallback,
     /// because it may be a load balancer that picks a different member next time.
-    pub(crate) async fn locate(&self, client: &Client, member: &Member) -> Location {
+    pub(crate) async fn locate(&self, client: &Client, member: &Member) -> LocatedMember {
         let usual = pin!(self.locate_by_url(client, member));
         let slow = pin!(self.locate_among_slow(client, member));
         match future::select(usual, slow).await {
@@ -267,7 +269,7 @@ impl Topology {
     }
 
     /// A slow endpoint, such as a forwarded port, can be the only way to a member.
-    async fn locate_among_slow(&self, client: &Client, member: &Member) -> Option<Location> {
+    async fn locate_among_slow(&self, client: &Client, member: &Member) -> Option<LocatedMember> {
         if self.slow.is_empty() {
             return None;
         }
@@ -279,7 +281,7 @@ impl Topology {
         });
         let probes: Vec<_> = probes.collect();
         let ((endpoint, status), _) = select_ok(probes).await.ok()?;
-        Some(Location {
+        Some(LocatedMember {
             own_url_connects: advertises(member, &endpoint).then_some(true),
             endpoint,
             status: Ok(status.ok()?),
@@ -315,7 +317,7 @@ impl Topology {
     }
 
     /// Reports the first address that reaches `member`, or else why the best address does not.
-    async fn locate_by_url(&self, client: &Client, member: &Member) -> Location {
+    async fn locate_by_url(&self, client: &Client, member: &Member) -> LocatedMember {
         let urls = self.client_urls(client, member);
         let tried = self.probe_in_order(client, member, &urls).await;
         let to_own_urls = tried.iter().filter(|(url, _)| self.is_exclusive(client, &urls, url));
@@ -323,7 +325,7 @@ impl Topology {
             to_own_urls.map(|(_, status)| !status.as_ref().is_err_and(found_no_server)).max();
         let working = tried.iter().find(|probe| self.reaches(probe, member));
         let Some((endpoint, reply)) = working.or(tried.first()) else {
-            return Location {
+            return LocatedMember {
                 endpoint: String::new(),
                 status: Err(explain_missing_url(member).to_owned()),
                 cause: None,
@@ -343,7 +345,7 @@ impl Topology {
             Err(error) => Err(reason(error)),
         };
         let cause = reply.as_ref().err().and_then(cause);
-        Location { endpoint: endpoint.clone(), status, cause, other_cluster, own_url_connects }
+        LocatedMember { endpoint: endpoint.clone(), status, cause, other_cluster, own_url_connects }
     }
 
     fn client_urls(&self, client: &Client, member: &Member) -> ClientUrls {

@@ -14,13 +14,13 @@ use tokio::time::{Instant, sleep_until};
 
 use crate::client::Client;
 use crate::client::error::{Cause, Code, Error, Failure, Outcome, listed};
-use crate::client::grpc::duplex::{Duplex, Opening};
+use crate::client::grpc::duplex::{Duplex, PendingDuplex};
 use crate::client::grpc::error::AttemptError;
 use crate::client::layers::round_robin::demote_unfit;
 use crate::client::rpc::rpc_errors;
-use crate::client::state::core::{Core, Options};
+use crate::client::state::core::{Core, HandleOptions};
 use crate::client::state::login::{MAX_LOGIN_ATTEMPTS, Token};
-use crate::client::transport::conn::Health;
+use crate::client::transport::conn::ConnectionHealth;
 use crate::pb::etcdserverpb::{LeaseKeepAliveRequest, LeaseKeepAliveResponse};
 
 /// The default timeout for the first reply, when the TTL is not known yet.
@@ -81,7 +81,7 @@ impl Core {
     }
 
     /// Returns what is known about why renewals get no reply.
-    fn renewal_failures(&self, options: &Options) -> Vec<Failure> {
+    fn renewal_failures(&self, options: &HandleOptions) -> Vec<Failure> {
         let mut failures = self.channel_failures(options);
         failures.extend(self.keeper.rejection.lock().expect("no panic while it is held").clone());
         failures
@@ -257,7 +257,7 @@ struct Task {
     stream: Option<Duplex<LeaseKeepAliveRequest>>,
     /// A stream that is being opened. The future is stored here so that it survives when a command
     /// or a timer interrupts `step`.
-    opening: Option<Opening<LeaseKeepAliveRequest>>,
+    opening: Option<PendingDuplex<LeaseKeepAliveRequest>>,
     was_suspect: bool,
     breaks: u32,
     /// How many streams in a row were closed for a late reply.
@@ -345,15 +345,15 @@ impl Task {
     }
 
     /// Opens a stream after the backoff. Returns `None` if the client was dropped.
-    fn open(&self) -> Option<Opening<LeaseKeepAliveRequest>> {
+    fn open(&self) -> Option<PendingDuplex<LeaseKeepAliveRequest>> {
         const MAX_DELAY: Duration = Duration::from_millis(500);
         let core = self.core.upgrade()?;
         let old = self.log_in.then(|| self.used.clone());
         // Require a leader. Otherwise a leaderless member renews nothing and reports no error.
-        let options = Options {
+        let options = HandleOptions {
             require_leader: Some(true),
             wait_for_ready: Some(false),
-            ..Options::default()
+            ..HandleOptions::default()
         };
         Some(core.open_duplex(self.breaks, MAX_DELAY, old, options))
     }
@@ -415,7 +415,7 @@ impl Task {
             if lease.deadline <= now {
                 let silent = lease.silent_since.elapsed();
                 let core = self.core.upgrade();
-                let failures = core.map(|core| core.renewal_failures(&Options::default()));
+                let failures = core.map(|core| core.renewal_failures(&HandleOptions::default()));
                 let failures = failures.unwrap_or_default();
                 self.end(id, &KeepAliveError::Unanswered { id, silent, failures });
                 continue;
@@ -503,7 +503,7 @@ impl Task {
         if self.breaks > 0 || self.stalls > 0 {
             stream.log_resumption(None);
         }
-        self.was_suspect = stream.stub.conn.health() == Health::Suspect;
+        self.was_suspect = stream.stub.conn.health() == ConnectionHealth::Suspect;
         self.used = stream.stub.token.clone();
         self.log_in = false;
         self.stream = Some(stream);
@@ -556,7 +556,7 @@ impl Task {
                 if text == rpc_errors::NO_LEADER {
                     demote_unfit(channel);
                 } else if text == rpc_errors::LEARNER {
-                    if core.note_learner(channel, &Options::default()) {
+                    if core.note_learner(channel, &HandleOptions::default()) {
                         self.end_those(&stream.error(AttemptError::Status(status)), |_| true);
                     }
                 } else if auth && can && self.logins < MAX_LOGIN_ATTEMPTS {

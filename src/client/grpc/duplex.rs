@@ -12,7 +12,7 @@ use crate::base::excerpt::Url;
 use crate::client::error::{Error, Outcome};
 
 /// A stream that is waiting for a token or a connection.
-pub(crate) type Opening<R> = BoxFuture<'static, Result<Duplex<R>, Error>>;
+pub(crate) type PendingDuplex<R> = BoxFuture<'static, Result<Duplex<R>, Error>>;
 
 /// An open stream of requests `R` and their replies. Dropping it cancels the stream.
 pub(crate) struct Duplex<R: DuplexRpc> {

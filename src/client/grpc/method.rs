@@ -27,9 +27,9 @@ use crate::pb::{v3electionpb, v3lockpb};
 
 /// The properties of an RPC that control routing and retries.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) struct Method {
+pub(crate) struct RpcMethod {
     pub(crate) path: &'static str,
-    pub(crate) shape: Shape,
+    pub(crate) shape: RpcShape,
     /// Applying the RPC twice is harmless, so any transient failure is retried.
     pub(crate) repeatable: bool,
     /// The RPC changes the cluster, so a failed attempt may still have been applied.
@@ -63,7 +63,7 @@ impl MinCluster {
     }
 }
 
-impl Method {
+impl RpcMethod {
     const fn needs(self, version: MinCluster) -> Self {
         Self { min_cluster: Some(version), ..self }
     }
@@ -82,7 +82,7 @@ impl Method {
 
 /// Which sides of an RPC send more than one message.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Shape {
+pub(crate) enum RpcShape {
     Unary,
     ServerStream,
     Duplex,
@@ -94,43 +94,43 @@ pub(crate) type StubFuture<T> = BoxFuture<'static, Result<tonic::Response<T>, to
 /// The request of a unary RPC.
 pub(crate) trait UnaryRpc: Message + Clone + Send + Sync + 'static {
     type Reply: Send + 'static;
-    fn method(&self) -> Method;
+    fn method(&self) -> RpcMethod;
     fn invoke(stub: &Stub, request: Self) -> StubFuture<Self::Reply>;
 }
 
 /// The request of an RPC that returns a stream.
 pub(crate) trait StreamRpc: Clone + Send + Sync + 'static {
     type Reply: Send + 'static;
-    fn method(&self) -> Method;
+    fn method(&self) -> RpcMethod;
     fn invoke(stub: &Stub, request: Self) -> StubFuture<Streaming<Self::Reply>>;
 }
 
 /// A request on a bidirectional stream.
 pub(crate) trait DuplexRpc: Sized + Send + 'static {
     type Reply: Send + 'static;
-    const METHOD: Method;
+    const METHOD: RpcMethod;
     fn invoke(
         stub: &Stub,
         requests: impl Stream<Item = Self> + Send + 'static,
     ) -> StubFuture<Streaming<Self::Reply>>;
 }
 
-const WRITE: Method = Method {
+const WRITE: RpcMethod = RpcMethod {
     path: "",
-    shape: Shape::Unary,
+    shape: RpcShape::Unary,
     repeatable: false,
     writes: true,
     learner: false,
     leader: true,
     min_cluster: None,
 };
-const READ: Method = Method { repeatable: true, writes: false, ..WRITE };
-const IDEMPOTENT: Method = Method { repeatable: true, ..WRITE };
+const READ: RpcMethod = RpcMethod { repeatable: true, writes: false, ..WRITE };
+const IDEMPOTENT: RpcMethod = RpcMethod { repeatable: true, ..WRITE };
 /// A read that a member serves from its local state, without a leader.
-const LOCAL: Method = Method { leader: false, ..READ };
+const LOCAL: RpcMethod = RpcMethod { leader: false, ..READ };
 
 /// etcd 3.5 moves the password's hash to a new field. A 3.4 member would store an empty password.
-const SETS_PASSWORD: Method = WRITE.needs(MinCluster::NewEncoding(5));
+const SETS_PASSWORD: RpcMethod = WRITE.needs(MinCluster::NewEncoding(5));
 
 /// Starts one call of a generated client.
 macro_rules! invoke {
@@ -158,9 +158,9 @@ macro_rules! rpcs {
         $($(impl $rpc for $request {
             type Reply = $reply;
 
-            fn method(&self) -> Method {
+            fn method(&self) -> RpcMethod {
                 let $this = self;
-                Method { path: concat!("/", $service, "/", $name), shape: Shape::$shape, ..$kind }
+                RpcMethod { path: concat!("/", $service, "/", $name), shape: RpcShape::$shape, ..$kind }
             }
 
             fn invoke(stub: &Stub, request: Self) -> StubFuture<$output> {
@@ -193,8 +193,8 @@ rpcs! {
     service "etcdserverpb.Maintenance" MaintenanceClient:
         // etcd sends even the request that lists alarms through Raft.
         "Alarm" alarm(AlarmRequest) -> AlarmResponse, |r| if r.action() == AlarmAction::Get { READ } else { IDEMPOTENT };
-        "Status" status(StatusRequest) -> StatusResponse, |_| Method { learner: true, ..LOCAL };
-        "Defragment" defragment(DefragmentRequest) -> DefragmentResponse, |_| Method { leader: false, ..WRITE };
+        "Status" status(StatusRequest) -> StatusResponse, |_| RpcMethod { learner: true, ..LOCAL };
+        "Defragment" defragment(DefragmentRequest) -> DefragmentResponse, |_| RpcMethod { leader: false, ..WRITE };
         "Hash" hash(HashRequest) -> HashResponse, |_| LOCAL;
         "HashKV" hash_kv(HashKvRequest) -> HashKvResponse, |_| LOCAL;
         // Not repeatable: a retry could fail with "not leader" after the first attempt succeeded.
@@ -235,17 +235,17 @@ rpcs! {
     impl StreamRpc as ServerStream -> Streaming<Self::Reply>;
     service "etcdserverpb.KV" KvClient:
         // A learner rejects `RangeStream` even if the read is serializable.
-        "RangeStream" range_stream(RangeRequest) -> RangeStreamResponse, |r| Method { learner: false, ..range(r) };
+        "RangeStream" range_stream(RangeRequest) -> RangeStreamResponse, |r| RpcMethod { learner: false, ..range(r) };
     service "etcdserverpb.Maintenance" MaintenanceClient:
-        "Snapshot" snapshot(SnapshotRequest) -> SnapshotResponse, |_| Method { learner: true, ..LOCAL };
+        "Snapshot" snapshot(SnapshotRequest) -> SnapshotResponse, |_| RpcMethod { learner: true, ..LOCAL };
     service "v3electionpb.Election" ElectionClient:
         "Observe" observe(v3electionpb::LeaderRequest) -> v3electionpb::LeaderResponse, |_| READ;
 }
 
 impl DuplexRpc for WatchRequest {
     type Reply = WatchResponse;
-    const METHOD: Method =
-        Method { path: "/etcdserverpb.Watch/Watch", shape: Shape::Duplex, ..READ };
+    const METHOD: RpcMethod =
+        RpcMethod { path: "/etcdserverpb.Watch/Watch", shape: RpcShape::Duplex, ..READ };
 
     fn invoke(
         stub: &Stub,
@@ -257,8 +257,8 @@ impl DuplexRpc for WatchRequest {
 
 impl DuplexRpc for LeaseKeepAliveRequest {
     type Reply = LeaseKeepAliveResponse;
-    const METHOD: Method =
-        Method { path: "/etcdserverpb.Lease/LeaseKeepAlive", shape: Shape::Duplex, ..READ };
+    const METHOD: RpcMethod =
+        RpcMethod { path: "/etcdserverpb.Lease/LeaseKeepAlive", shape: RpcShape::Duplex, ..READ };
 
     fn invoke(
         stub: &Stub,
@@ -268,7 +268,7 @@ impl DuplexRpc for LeaseKeepAliveRequest {
     }
 }
 
-impl Method {
+impl RpcMethod {
     /// Returns whether the call only reads keys, so that its reply can be very large.
     pub(crate) fn reads_keys(&self) -> bool {
         !self.writes && self.path.starts_with("/etcdserverpb.KV/")
@@ -278,8 +278,8 @@ impl Method {
 pub(crate) const RANGE: &str = "/etcdserverpb.KV/Range";
 pub(crate) const RANGE_STREAM: &str = "/etcdserverpb.KV/RangeStream";
 
-fn range(request: &RangeRequest) -> Method {
-    if request.serializable { Method { learner: true, ..LOCAL } } else { READ }
+fn range(request: &RangeRequest) -> RpcMethod {
+    if request.serializable { RpcMethod { learner: true, ..LOCAL } } else { READ }
 }
 
 fn only_reads(txn: &TxnRequest) -> bool {

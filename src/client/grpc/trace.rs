@@ -7,7 +7,7 @@ use tokio::time::Instant;
 use tracing::Level;
 
 use super::error::AttemptError;
-use super::method::{Method, Shape};
+use super::method::{RpcMethod, RpcShape};
 use super::stub::Stub;
 use crate::base::excerpt::Url;
 use crate::client::error::Failure;
@@ -16,7 +16,7 @@ pub(crate) const DEADLINE_PASSED: &str = "the deadline has passed";
 
 /// Logs one attempt when it is dropped. An attempt without a result counts as abandoned.
 pub(super) struct AttemptTrace {
-    method: Method,
+    method: RpcMethod,
     stub: Stub,
     started: Instant,
     result: Option<Result<(), AttemptError>>,
@@ -24,7 +24,7 @@ pub(super) struct AttemptTrace {
 
 impl AttemptTrace {
     /// Returns `None` unless a subscriber wants the event. The box keeps a call's future small.
-    pub(super) fn start(stub: &Stub, method: &dyn Fn() -> Method) -> Option<Box<Self>> {
+    pub(super) fn start(stub: &Stub, method: &dyn Fn() -> RpcMethod) -> Option<Box<Self>> {
         if !tracing::enabled!(Level::DEBUG) {
             return None;
         }
@@ -42,7 +42,7 @@ impl Drop for AttemptTrace {
         let (message, error) = match &self.result {
             None => ("abandoned", None),
             Some(Err(error)) => ("failed", Some(error)),
-            Some(Ok(())) if self.method.shape == Shape::Unary => ("succeeded", None),
+            Some(Ok(())) if self.method.shape == RpcShape::Unary => ("succeeded", None),
             Some(Ok(())) => ("stream opened", None),
         };
         tracing::debug!(
@@ -55,12 +55,12 @@ impl Drop for AttemptTrace {
     }
 }
 
-pub(crate) fn not_retrying(method: Method, reason: &str) {
+pub(crate) fn not_retrying(method: RpcMethod, reason: &str) {
     tracing::debug!(method = method.path, reason, "not retrying");
 }
 
 /// Names the endpoints, because a call can be limited to some of the client's.
-pub(crate) fn log_unreachable(method: Method, failures: &[Failure]) {
+pub(crate) fn log_unreachable(method: RpcMethod, failures: &[Failure]) {
     let endpoints = failures.iter().map(|it| Url::new(&it.endpoint).to_string());
     tracing::debug!(
         method = method.path,

@@ -6,7 +6,7 @@ use futures_util::future::BoxFuture;
 use tokio::time::Instant;
 use tower::{Service, ServiceExt};
 
-use super::call::{Authenticated, LayerError, Request, TokenChoice};
+use super::call::{Authenticated, CallRequest, LayerError, TokenChoice};
 use crate::client::error::Error;
 use crate::client::state::login::Token;
 
@@ -23,12 +23,12 @@ pub(crate) trait TokenSource: Clone + Send + Sync + 'static {
 /// Attaches the token that a request's [`TokenChoice`] selects. If that needs a login and the login
 /// fails, the request is not sent.
 #[derive(Debug, Clone)]
-pub(crate) struct Auth<S, T> {
+pub(crate) struct TokenAuth<S, T> {
     pub(crate) inner: S,
     pub(crate) tokens: T,
 }
 
-impl<S, T: TokenSource> Service<Request> for Auth<S, T>
+impl<S, T: TokenSource> Service<CallRequest> for TokenAuth<S, T>
 where
     S: Service<Authenticated, Error = LayerError, Future: Send> + Clone + Send + 'static,
 {
@@ -40,7 +40,7 @@ where
         Poll::Ready(Ok(()))
     }
 
-    fn call(&mut self, Request { call, token }: Request) -> Self::Future {
+    fn call(&mut self, CallRequest { call, token }: CallRequest) -> Self::Future {
         let Self { inner, tokens } = self.clone();
         Box::pin(async move {
             let token = match token {

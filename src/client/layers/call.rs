@@ -11,8 +11,8 @@ use tokio::time::{Instant, sleep_until};
 
 use crate::client::error::{Cause, Error, Failure, Outcome};
 use crate::client::grpc::error::AttemptError;
-use crate::client::grpc::method::Method;
-use crate::client::state::balancer::Route;
+use crate::client::grpc::method::RpcMethod;
+use crate::client::state::balancer::CallRoute;
 use crate::client::state::login::Token;
 use crate::client::transport::channel::Channel;
 use crate::client::transport::conn::Conn;
@@ -23,9 +23,9 @@ use crate::client::transport::dial::Peer;
 /// A timeout drops the call's future but not this record, so the timeout error can still say
 /// whether a write may have been applied.
 #[derive(Debug)]
-pub(crate) struct Call {
-    pub(crate) method: Method,
-    pub(crate) route: Route,
+pub(crate) struct ClientCall {
+    pub(crate) method: RpcMethod,
+    pub(crate) route: CallRoute,
     pub(crate) require_leader: bool,
     /// The vote on the cluster makes this call, so the call must not wait for the vote.
     pub(crate) is_part_of_vote: bool,
@@ -33,7 +33,7 @@ pub(crate) struct Call {
     pub(crate) deadline: Option<Instant>,
     /// Data that arrives postpones the deadline until this much later.
     pub(crate) max_silence: Option<Duration>,
-    /// The bytes of replies that [`Call::limit`] has not seen yet.
+    /// The bytes of replies that [`ClientCall::limit`] has not seen yet.
     pub(super) received: Arc<AtomicUsize>,
     history: Mutex<History>,
 }
@@ -52,8 +52,8 @@ struct History {
 
 /// The input of the deadline, retry and auth layers.
 #[derive(Debug, Clone)]
-pub(crate) struct Request {
-    pub(crate) call: Arc<Call>,
+pub(crate) struct CallRequest {
+    pub(crate) call: Arc<ClientCall>,
     pub(crate) token: TokenChoice,
 }
 
@@ -71,14 +71,14 @@ pub(crate) enum TokenChoice {
 /// A request that has its token.
 #[derive(Debug)]
 pub(crate) struct Authenticated {
-    pub(crate) call: Arc<Call>,
+    pub(crate) call: Arc<ClientCall>,
     pub(crate) token: Token,
 }
 
 /// A request that has its token and its connection.
 #[derive(Debug, Clone)]
 pub(crate) struct Routed {
-    pub(crate) call: Arc<Call>,
+    pub(crate) call: Arc<ClientCall>,
     pub(crate) token: Token,
     pub(crate) channel: Arc<Channel>,
     pub(crate) conn: Arc<Conn>,
@@ -103,10 +103,10 @@ pub(crate) struct FailedAttempt {
     pub(crate) error: AttemptError,
 }
 
-impl Call {
+impl ClientCall {
     pub(crate) fn new(
-        method: Method,
-        route: Route,
+        method: RpcMethod,
+        route: CallRoute,
         require_leader: bool,
         started: Instant,
         deadline: Option<Instant>,

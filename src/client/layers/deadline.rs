@@ -5,7 +5,7 @@ use std::task::{Context, Poll};
 use futures_util::future::BoxFuture;
 use tower::Service;
 
-use super::call::Request;
+use super::call::CallRequest;
 use crate::client::error::Error;
 use crate::client::grpc::trace::{DEADLINE_PASSED, not_retrying};
 
@@ -15,9 +15,9 @@ pub(crate) struct Deadline<S> {
     pub(crate) inner: S,
 }
 
-impl<S> Service<Request> for Deadline<S>
+impl<S> Service<CallRequest> for Deadline<S>
 where
-    S: Service<Request, Error = Error, Future: Send + 'static>,
+    S: Service<CallRequest, Error = Error, Future: Send + 'static>,
 {
     type Response = S::Response;
     type Error = Error;
@@ -27,7 +27,7 @@ where
         self.inner.poll_ready(cx)
     }
 
-    fn call(&mut self, request: Request) -> Self::Future {
+    fn call(&mut self, request: CallRequest) -> Self::Future {
         let call = request.call.clone();
         let response = self.inner.call(request);
         Box::pin(async move {

@@ -11,9 +11,9 @@ use tower::Service;
 
 use super::call::Routed;
 use crate::client::grpc::error::AttemptError;
-use crate::client::grpc::method::Shape;
+use crate::client::grpc::method::RpcShape;
 use crate::client::grpc::stub::Stub;
-use crate::client::transport::conn::Health;
+use crate::client::transport::conn::ConnectionHealth;
 
 /// A reply whose type is erased, so that the layers are compiled once instead of once per RPC.
 pub(crate) type AnyReply = Box<dyn Any + Send>;
@@ -54,10 +54,10 @@ impl Invoke {
         // peer that never responds would have an unknown outcome. A read waits only if
         // `wait_for_ready` is set.
         let needs_settings = method.writes || !method.repeatable || call.route.wait;
-        if needs_settings && conn.health() == Health::Fresh {
+        if needs_settings && conn.health() == ConnectionHealth::Fresh {
             conn.established().await.map_err(AttemptError::unsent)?;
         }
-        let was_suspect = conn.health() == Health::Suspect;
+        let was_suspect = conn.health() == ConnectionHealth::Suspect;
         let mut reply = (self.attempt)(Stub {
             sent_at: call.begin_attempt(&channel),
             channel,
@@ -68,7 +68,7 @@ impl Invoke {
             deadline: if call.max_silence.is_some() { None } else { call.deadline },
             max_reply: self.max_reply,
             received: call.max_silence.map(|_| call.received.clone()),
-            unary: method.shape == Shape::Unary,
+            unary: method.shape == RpcShape::Unary,
         });
         // If the connection stops responding, abandon the attempt only if the call is safe to
         // retry. Other calls keep waiting, because only the reply shows whether they were applied.

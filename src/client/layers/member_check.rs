@@ -10,32 +10,32 @@ use futures_util::future::{BoxFuture, Either};
 use tokio::time::{sleep, timeout};
 use tower::{Service, ServiceExt};
 
-use super::call::{Call, LayerError, Request, Routed};
+use super::call::{CallRequest, ClientCall, LayerError, Routed};
 use super::invoke::Invoke;
-use crate::client::choice::{Scope, ask_leader, ask_view};
+use crate::client::choice::{VoteScope, ask_leader, ask_view};
 use crate::client::error::{Cause, Code, Status};
 use crate::client::grpc::error::AttemptError;
-use crate::client::grpc::method::{Shape, UnaryRpc};
+use crate::client::grpc::method::{RpcShape, UnaryRpc};
 use crate::client::grpc::stub::Stub;
-use crate::client::state::core::{Core, Options};
+use crate::client::state::core::{Core, HandleOptions};
 use crate::pb::errors;
 use crate::pb::etcdserverpb::StatusRequest;
 
-fn is_checked(core: &Core, call: &Call) -> bool {
+fn is_checked(core: &Core, call: &ClientCall) -> bool {
     core.pin.is_enabled() && call.route.len() > 1
 }
 
 /// Lets the endpoints vote on the cluster before the client's first call, and again if the pin
 /// asks for that.
 #[derive(Debug, Clone)]
-pub(crate) struct Vote<S> {
+pub(crate) struct ClusterVote<S> {
     pub(crate) inner: S,
     pub(in crate::client) core: Arc<Core>,
 }
 
-impl<S> Service<Request> for Vote<S>
+impl<S> Service<CallRequest> for ClusterVote<S>
 where
-    S: Service<Request, Error = LayerError, Future: Send> + Clone + Send + 'static,
+    S: Service<CallRequest, Error = LayerError, Future: Send> + Clone + Send + 'static,
 {
     type Response = S::Response;
     type Error = LayerError;
@@ -45,13 +45,13 @@ where
         self.inner.poll_ready(cx)
     }
 
-    fn call(&mut self, request: Request) -> Self::Future {
+    fn call(&mut self, request: CallRequest) -> Self::Future {
         let call = request.call.clone();
         // A stream outlives its member, so it needs every endpoint checked.
-        let scope = if call.method.shape == Shape::Duplex {
-            Scope::AllEndpoints
+        let scope = if call.method.shape == RpcShape::Duplex {
+            VoteScope::AllEndpoints
         } else {
-            Scope::OneEndpoint
+            VoteScope::OneEndpoint
         };
         if !is_checked(&self.core, &call)
             || call.is_part_of_vote
@@ -171,7 +171,8 @@ where
     F: Future<Output = Result<T, tonic::Status>> + Send + 'static,
 {
     let endpoint = Some(request.channel.clone());
-    let options = Options { endpoint, deadline: request.call.deadline, ..Options::default() };
+    let options =
+        HandleOptions { endpoint, deadline: request.call.deadline, ..HandleOptions::default() };
     let call = core.new_call(&options, StatusRequest {}.method());
     let invoke = Invoke::new(core.config.max_reply, ask);
     let reply = invoke.oneshot(Routed { call, ..request.clone() }).await?;

@@ -5,7 +5,7 @@
 //! | [`read_only`] | Rejects changes if the client is read-only. |
 //! | [`deadline`] | Ends the call on time, and reports whether a write was in flight. |
 //! | [`retry`] | Repeats failed attempts when [`retry_policy`] says that this is safe. |
-//! | [`member_check::Vote`] | Finds the cluster that most endpoints belong to. |
+//! | [`member_check::ClusterVote`] | Finds the cluster that most endpoints belong to. |
 //! | [`auth`] | Attaches the token, and renews it after a server rejects it. |
 //! | [`round_robin`] | Chooses the endpoint, and marks the endpoints that fail. |
 //! | [`member_check::MemberCheck`] | Skips other clusters, and leaves a member that loses its leader. |

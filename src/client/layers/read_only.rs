@@ -6,7 +6,7 @@ use std::task::{Context, Poll};
 use futures_util::future::{Either, Ready, ready};
 use tower::Service;
 
-use super::call::Request;
+use super::call::CallRequest;
 use crate::client::error::Error;
 
 /// Fails every call that can change the cluster, before anything is sent.
@@ -17,7 +17,7 @@ pub(crate) struct ReadOnly<S> {
     pub(crate) source: Option<Arc<str>>,
 }
 
-impl<S: Service<Request, Error = Error>> Service<Request> for ReadOnly<S> {
+impl<S: Service<CallRequest, Error = Error>> Service<CallRequest> for ReadOnly<S> {
     type Response = S::Response;
     type Error = Error;
     type Future = Either<S::Future, Ready<Result<S::Response, Error>>>;
@@ -26,7 +26,7 @@ impl<S: Service<Request, Error = Error>> Service<Request> for ReadOnly<S> {
         self.inner.poll_ready(cx)
     }
 
-    fn call(&mut self, request: Request) -> Self::Future {
+    fn call(&mut self, request: CallRequest) -> Self::Future {
         let method = request.call.method;
         match &self.source {
             Some(source) if method.changes_cluster() => {

@@ -8,13 +8,13 @@ use futures_util::future::BoxFuture;
 use tokio::time::{Instant, sleep, sleep_until};
 use tower::{Service, ServiceExt};
 
-use super::call::{Call, FailedAttempt, LayerError, Request, TokenChoice};
+use super::call::{CallRequest, ClientCall, FailedAttempt, LayerError, TokenChoice};
 use super::retry_policy::{self, CallFacts, Decision};
 use crate::base::excerpt::Url;
 use crate::client::config::{Config, Retried};
 use crate::client::error::{Cause, Code, Error, Outcome, Status};
 use crate::client::grpc::error::AttemptError;
-use crate::client::grpc::method::Shape;
+use crate::client::grpc::method::RpcShape;
 use crate::client::grpc::trace::{DEADLINE_PASSED, log_unreachable, not_retrying};
 use crate::client::rpc::rpc_errors;
 use crate::client::state::login::MAX_LOGIN_ATTEMPTS;
@@ -34,9 +34,9 @@ pub(crate) struct Retry<S> {
     pub(crate) can_log_in: bool,
 }
 
-impl<S> Service<Request> for Retry<S>
+impl<S> Service<CallRequest> for Retry<S>
 where
-    S: Service<Request, Error = LayerError, Future: Send> + Clone + Send + 'static,
+    S: Service<CallRequest, Error = LayerError, Future: Send> + Clone + Send + 'static,
 {
     type Response = S::Response;
     type Error = Error;
@@ -46,7 +46,7 @@ where
         Poll::Ready(Ok(()))
     }
 
-    fn call(&mut self, mut request: Request) -> Self::Future {
+    fn call(&mut self, mut request: CallRequest) -> Self::Future {
         let Self { inner, config, can_log_in } = self.clone();
         let call = request.call.clone();
         let facts = CallFacts {
@@ -170,13 +170,13 @@ impl Counts {
 
     /// Calls the [`Config::retried`] callback. Like clientv3, reports only unary attempts that
     /// reached an HTTP/2 server.
-    fn report(&mut self, config: &Config, call: &Call, failed: &FailedAttempt) {
+    fn report(&mut self, config: &Config, call: &ClientCall, failed: &FailedAttempt) {
         let Some(callback) = &config.retried else { return };
         let reached_server = matches!(
             failed.error.cause(),
             Cause::Lost(_) | Cause::Reset(_) | Cause::Unprocessed(_) | Cause::Status(_)
         );
-        if reached_server && call.method.shape == Shape::Unary {
+        if reached_server && call.method.shape == RpcShape::Unary {
             let error = failed.error.clone().into_error(&failed.endpoint, Outcome::NotApplied);
             let path = call.method.path;
             let number = self.reported;
@@ -188,7 +188,7 @@ impl Counts {
 
 /// Sleeps before a retry. If too little time then remains to retry a write, waits for the deadline
 /// and returns a timeout error.
-async fn wait(call: &Call, delay: Duration) -> Result<(), Error> {
+async fn wait(call: &ClientCall, delay: Duration) -> Result<(), Error> {
     sleep(delay).await;
     if let Some(deadline) = call.deadline
         && call.method.writes

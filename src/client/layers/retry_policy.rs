@@ -23,7 +23,7 @@
 
 use crate::client::error::{Code, Outcome, Status};
 use crate::client::grpc::error::AttemptError;
-use crate::client::grpc::method::Method;
+use crate::client::grpc::method::RpcMethod;
 use crate::client::rpc::rpc_errors;
 
 /// The step that follows a failed attempt.
@@ -53,7 +53,7 @@ pub(crate) struct CallFacts {
     pub(crate) endpoints: usize,
 }
 
-pub(crate) fn decide(method: Method, error: &AttemptError, facts: CallFacts) -> Decision {
+pub(crate) fn decide(method: RpcMethod, error: &AttemptError, facts: CallFacts) -> Decision {
     match error {
         AttemptError::Broken(broken) if broken.unprocessed => Decision::Resend,
         AttemptError::Excluded(_) => Decision::Resend,
@@ -71,7 +71,7 @@ pub(crate) fn decide(method: Method, error: &AttemptError, facts: CallFacts) -> 
 }
 
 /// Returns whether the failed attempt was applied.
-pub(crate) fn outcome(method: Method, error: &AttemptError, asked_for_leader: bool) -> Outcome {
+pub(crate) fn outcome(method: RpcMethod, error: &AttemptError, asked_for_leader: bool) -> Outcome {
     if !method.writes {
         return Outcome::NotApplied;
     }
@@ -86,7 +86,12 @@ pub(crate) fn outcome(method: Method, error: &AttemptError, asked_for_leader: bo
     }
 }
 
-fn decide_status(method: Method, status: &Status, facts: CallFacts, outcome: Outcome) -> Decision {
+fn decide_status(
+    method: RpcMethod,
+    status: &Status,
+    facts: CallFacts,
+    outcome: Outcome,
+) -> Decision {
     let text = match rpc_errors::bare(&status.message) {
         text @ (rpc_errors::DROPPED | rpc_errors::OLD_HEADER) => text,
         text if rpc_errors::known(&status.message).is_some() => text,
@@ -130,19 +135,19 @@ fn decide_status(method: Method, status: &Status, facts: CallFacts, outcome: Out
 mod tests {
     use super::*;
     use crate::client::error::Cause;
-    use crate::client::grpc::method::Shape;
+    use crate::client::grpc::method::RpcShape;
     use crate::client::transport::conn::Broken;
 
-    const WRITE: Method = Method {
+    const WRITE: RpcMethod = RpcMethod {
         path: "",
-        shape: Shape::Unary,
+        shape: RpcShape::Unary,
         repeatable: false,
         writes: true,
         learner: false,
         leader: true,
         min_cluster: None,
     };
-    const READ: Method = Method { repeatable: true, writes: false, ..WRITE };
+    const READ: RpcMethod = RpcMethod { repeatable: true, writes: false, ..WRITE };
     const FACTS: CallFacts = CallFacts { can_log_in: true, asked_for_leader: true, endpoints: 3 };
 
     fn status(code: Code, text: &str) -> AttemptError {
@@ -212,7 +217,7 @@ mod tests {
 
     #[test]
     fn repeatable_write_still_has_an_outcome() {
-        let revoke = Method { repeatable: true, ..WRITE };
+        let revoke = RpcMethod { repeatable: true, ..WRITE };
         let timed_out = status(Code::Unavailable, "etcdserver: request timed out");
         let dropped = status(Code::Unknown, "raft proposal dropped");
         let full = status(Code::ResourceExhausted, "etcdserver: mvcc: database space exceeded");

@@ -10,9 +10,9 @@ use tower::{Service, ServiceExt};
 use super::call::{Authenticated, FailedAttempt, LayerError, Routed};
 use crate::client::error::Error;
 use crate::client::grpc::error::AttemptError;
-use crate::client::grpc::method::Shape;
+use crate::client::grpc::method::RpcShape;
 use crate::client::rpc::rpc_errors;
-use crate::client::state::balancer::Balancer;
+use crate::client::state::balancer::EndpointBalancer;
 use crate::client::transport::channel::Channel;
 
 /// How long later calls prefer other endpoints over one that has no leader or is excluded.
@@ -25,11 +25,12 @@ pub(crate) fn demote_unfit(channel: &Channel) {
     }
 }
 
-/// Sends each attempt to the next usable endpoint, and reports the result to the [`Balancer`].
+/// Sends each attempt to the next usable endpoint, and reports the result to the
+/// [`EndpointBalancer`].
 #[derive(Debug, Clone)]
 pub(crate) struct RoundRobin<S> {
     pub(crate) inner: S,
-    pub(crate) balancer: Arc<Balancer>,
+    pub(crate) balancer: Arc<EndpointBalancer>,
 }
 
 impl<S> Service<Authenticated> for RoundRobin<S>
@@ -62,7 +63,7 @@ where
                 Ok(response) => {
                     // A success proves that the member is a voter, unless learners also serve the
                     // method. A duplex stream proves nothing, because it opens before any reply.
-                    if !call.method.learner && call.method.shape != Shape::Duplex {
+                    if !call.method.learner && call.method.shape != RpcShape::Duplex {
                         channel.set_learner(false);
                     }
                     return Ok(response);

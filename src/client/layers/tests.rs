@@ -8,8 +8,8 @@ use tokio::net::TcpListener;
 use tokio::time::{Instant, sleep};
 use tower::{ServiceExt, service_fn};
 
-use super::auth::{Auth, TokenSource};
-use super::call::{Authenticated, FailedAttempt, LayerError, Request, Routed, TokenChoice};
+use super::auth::{TokenAuth, TokenSource};
+use super::call::{Authenticated, CallRequest, FailedAttempt, LayerError, Routed, TokenChoice};
 use super::deadline::Deadline;
 use super::retry::{Retry, backoff};
 use super::round_robin::RoundRobin;
@@ -28,9 +28,9 @@ fn client() -> Client {
     Client::new(config).unwrap().within(TIMEOUT)
 }
 
-fn request<R: UnaryRpc + Default>(client: &Client) -> Request {
+fn request<R: UnaryRpc + Default>(client: &Client) -> CallRequest {
     let call = client.core.new_call(&client.options, R::default().method());
-    Request { call, token: TokenChoice::Current }
+    CallRequest { call, token: TokenChoice::Current }
 }
 
 fn token(generation: u64) -> Token {
@@ -44,10 +44,13 @@ fn rejection(message: &str) -> FailedAttempt {
 }
 
 /// Runs the retry layer over a server that always fails. Returns each attempt's token choice.
-async fn retry_until_error(request: Request, message: &'static str) -> (Error, Vec<TokenChoice>) {
+async fn retry_until_error(
+    request: CallRequest,
+    message: &'static str,
+) -> (Error, Vec<TokenChoice>) {
     let attempts = Arc::new(Mutex::new(Vec::new()));
     let log = attempts.clone();
-    let inner = service_fn(move |request: Request| {
+    let inner = service_fn(move |request: CallRequest| {
         log.lock().unwrap().push(request.token);
         ready(Err::<(), _>(LayerError::Attempt(Box::new(rejection(message)))))
     });
@@ -56,15 +59,15 @@ async fn retry_until_error(request: Request, message: &'static str) -> (Error, V
     (error, attempts.lock().unwrap().clone())
 }
 
-async fn time_out(request: Request) -> Error {
-    let inner = service_fn(|_: Request| pending::<Result<(), Error>>());
+async fn time_out(request: CallRequest) -> Error {
+    let inner = service_fn(|_: CallRequest| pending::<Result<(), Error>>());
     Deadline { inner }.oneshot(request).await.unwrap_err()
 }
 
 #[tokio::test(start_paused = true)]
 async fn only_a_read_outlasts_its_deadline_while_data_arrives() {
     let client = client().while_receiving(TIMEOUT);
-    let receive = async |request: Request| {
+    let receive = async |request: CallRequest| {
         let began = Instant::now();
         let work = async {
             for _ in 0..5 {
@@ -162,8 +165,8 @@ async fn auth_attaches_the_chosen_token() {
         (TokenChoice::NewerThan(token(4)), 5),
         (TokenChoice::Fixed(token(4)), 4),
     ] {
-        let request = Request { token, ..request::<PutRequest>(&client()) };
-        assert_eq!(Auth { inner, tokens: Counter }.oneshot(request).await.unwrap(), expected);
+        let request = CallRequest { token, ..request::<PutRequest>(&client()) };
+        assert_eq!(TokenAuth { inner, tokens: Counter }.oneshot(request).await.unwrap(), expected);
     }
 }
 

@@ -21,9 +21,9 @@ use crate::base::release::Version;
 use crate::client::Client;
 use crate::client::error::{Code, Status};
 use crate::client::grpc::error::AttemptError;
-use crate::client::grpc::method::{Method, MinCluster, UnaryRpc};
+use crate::client::grpc::method::{MinCluster, RpcMethod, UnaryRpc};
 use crate::client::grpc::stub::Stub;
-use crate::client::state::core::{Core, Options};
+use crate::client::state::core::{Core, HandleOptions};
 use crate::pb::errors;
 use crate::pb::etcdserverpb::downgrade_request::DowngradeAction;
 use crate::pb::etcdserverpb::{DowngradeRequest, StatusRequest};
@@ -33,7 +33,7 @@ const PAGE_TIMEOUT: Duration = Duration::from_secs(2);
 const DECISION_WAIT: Duration = Duration::from_secs(5);
 const POLL_INTERVAL: Duration = Duration::from_millis(250);
 
-/// Enforces [`Method::min_cluster`]. Other calls pass through unchanged.
+/// Enforces [`RpcMethod::min_cluster`]. Other calls pass through unchanged.
 #[derive(Debug, Clone)]
 pub(crate) struct VersionCheck<S> {
     pub(crate) inner: S,
@@ -128,7 +128,8 @@ async fn read_page(
     request: &Routed,
     timeout: Duration,
 ) -> Option<(u64, Option<u64>)> {
-    let options = Options { endpoint: Some(request.channel.clone()), ..Options::default() };
+    let options =
+        HandleOptions { endpoint: Some(request.channel.clone()), ..HandleOptions::default() };
     let member = Client { core: core.clone(), options }.within(timeout);
     let page = member.http_page("/version").await.ok()?;
     let page: serde_json::Value = serde_json::from_str(&page).ok()?;
@@ -185,7 +186,7 @@ fn unsent(error: AttemptError) -> AttemptError {
 }
 
 /// Returns the error that a server without `method` would send.
-fn unimplemented(method: Method) -> AttemptError {
+fn unimplemented(method: RpcMethod) -> AttemptError {
     let service = method.path.split('/').nth(1).unwrap_or_default();
     let message = format!("unknown method {} for service {service}", method.name());
     AttemptError::Status(Status::new(Code::Unimplemented, message))

@@ -12,7 +12,7 @@ use crate::client::Client;
 use crate::client::error::Cause;
 use crate::client::grpc::method::UnaryRpc;
 use crate::client::grpc::stub::Stub;
-use crate::client::transport::conn::{self, Conn, Times};
+use crate::client::transport::conn::{self, Conn, ConnectionTimes};
 use crate::client::transport::dial::dial;
 use crate::pb::etcdserverpb::StatusRequest;
 
@@ -35,7 +35,7 @@ impl Client {
         let channel = self.core.channel(endpoint);
         let dialing = &self.core.balancer.shared;
         let (stream, _) = dial(&channel.endpoint, dialing, || {}).await?;
-        let times = Times { connect: NO_TIMEOUT, keepalive: None, ..dialing.times };
+        let times = ConnectionTimes { connect: NO_TIMEOUT, keepalive: None, ..dialing.times };
         let (conn, driver) = conn::open(stream, times, dialing.trust.has_certificate()).await?;
         let conn = Arc::new(conn);
         let stub = Stub::anonymous(channel, conn.clone());

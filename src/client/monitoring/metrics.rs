@@ -15,7 +15,7 @@ use tokio::time::{Instant, timeout_at};
 use crate::client::Client;
 use crate::client::error::{Cause, Error, Failure};
 use crate::client::members::reason;
-use crate::client::transport::dial::{Stream, dial};
+use crate::client::transport::dial::{DialedStream, dial};
 use crate::client::transport::endpoint::Endpoint;
 
 /// A parsed page takes many times its size, and a command holds two pages for each member.
@@ -99,7 +99,7 @@ impl Client {
 
 /// Sends one request without a body, and reads the response. Sets `has_begun` after its headers.
 pub(in crate::client) async fn exchange(
-    stream: Stream,
+    stream: DialedStream,
     endpoint: &Endpoint,
     version: Version,
     method: Method,

@@ -6,7 +6,7 @@ use http::{Method, Response, Version};
 use tokio::time::{Instant, timeout_at};
 
 use super::metrics::exchange;
-use crate::base::container::Service;
+use crate::base::container::EtcdService;
 use crate::base::tls::{Greeting, observe_handshake};
 use crate::client::Client;
 use crate::client::error::Cause;
@@ -23,7 +23,7 @@ pub(crate) fn peer_cluster_id(page: &Response<String>) -> Option<u64> {
 
 impl Client {
     /// Returns the container or Pod that an endpoint stands for.
-    pub(crate) fn service_at(&self, endpoint: &str) -> Option<&Service> {
+    pub(crate) fn service_at(&self, endpoint: &str) -> Option<&EtcdService> {
         Some(&self.core.balancer.shared.route(&Endpoint::parse(endpoint, false))?.service)
     }
 

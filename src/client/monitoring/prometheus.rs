@@ -28,9 +28,9 @@ fn label<'p>(labels: &'p str, name: &str) -> Option<&'p str> {
 }
 
 /// The names and values of the labels that a sample must have.
-pub(crate) type Filter<'f> = &'f [(&'f str, &'f str)];
+pub(crate) type LabelFilter<'f> = &'f [(&'f str, &'f str)];
 
-fn passes(labels: &str, filter: Filter<'_>) -> bool {
+fn passes(labels: &str, filter: LabelFilter<'_>) -> bool {
     filter.iter().all(|(name, value)| label(labels, name) == Some(value))
 }
 
@@ -47,9 +47,9 @@ pub(crate) fn member_id(page: &str) -> Option<u64> {
 
 /// A page that is parsed once for many lookups.
 #[derive(Debug)]
-pub(crate) struct Page(HashMap<String, Vec<(String, f64)>>);
+pub(crate) struct MetricsPage(HashMap<String, Vec<(String, f64)>>);
 
-impl Page {
+impl MetricsPage {
     pub(crate) fn parse(text: &str) -> Self {
         let mut samples: HashMap<_, Vec<_>> = HashMap::new();
         for (name, labels, value) in text.lines().filter_map(parse_line) {
@@ -58,7 +58,7 @@ impl Page {
         Self(samples)
     }
 
-    fn samples(&self, name: &str, filter: Filter<'_>) -> impl Iterator<Item = &(String, f64)> {
+    fn samples(&self, name: &str, filter: LabelFilter<'_>) -> impl Iterator<Item = &(String, f64)> {
         self.0.get(name).into_iter().flatten().filter(|(labels, _)| passes(labels, filter))
     }
 
@@ -74,11 +74,11 @@ impl Page {
     }
 
     /// Adds up the matching samples of `name`. A labeled counter is absent until its first event.
-    pub(crate) fn sum(&self, name: &str, filter: Filter<'_>) -> f64 {
+    pub(crate) fn sum(&self, name: &str, filter: LabelFilter<'_>) -> f64 {
         self.samples(name, filter).map(|(_, value)| value).sum()
     }
 
-    pub(crate) fn histogram(&self, name: &str, filter: Filter<'_>) -> Histogram {
+    pub(crate) fn histogram(&self, name: &str, filter: LabelFilter<'_>) -> Histogram {
         let bucket = |(labels, count): &(String, f64)| {
             let bound: f64 = label(labels, "le")?.parse().ok()?;
             bound.is_finite().then_some((bound, *count as u64))
@@ -147,7 +147,8 @@ mod tests {
         let page = "q_max 1\nq 2.5e+09\nh_bucket{le=\"1\"} 25\nh_bucket{le=\"2\"} 75\n\
                     h_bucket{le=\"+Inf\"} 100\nh_count 100\nempty_count 0\n";
         assert_eq!(value(page, "q"), Some(2.5e9));
-        let quantile = |name, quantile| Page::parse(page).histogram(name, &[]).quantile(quantile);
+        let quantile =
+            |name, quantile| MetricsPage::parse(page).histogram(name, &[]).quantile(quantile);
         assert_eq!(quantile("h", 0.5), Some(1.5));
         assert_eq!(quantile("h", 0.99), Some(2.0));
         assert_eq!(quantile("empty", 0.99), None);
@@ -157,7 +158,10 @@ mod tests {
     fn labels_select_samples() {
         let page = "p{From=\"a\",To=\"b\"} 1\np{From=\"a\",To=\"bb\"} 2\np_max 9\n";
         assert_eq!(
-            [Page::parse(page).sum("p", &[]), Page::parse(page).sum("p", &[("To", "b")])],
+            [
+                MetricsPage::parse(page).sum("p", &[]),
+                MetricsPage::parse(page).sum("p", &[("To", "b")])
+            ],
             [3.0, 1.0]
         );
     }

@@ -13,7 +13,7 @@ use crate::client::Client;
 use crate::client::error::{Cause, Error, Failure, Outcome};
 use crate::client::grpc::method::StreamRpc;
 use crate::client::grpc::stub::Stub;
-use crate::client::layers::call::{Call, Request, TokenChoice};
+use crate::client::layers::call::{CallRequest, ClientCall, TokenChoice};
 use crate::client::layers::retry::is_own_deadline;
 use crate::client::state::core::Core;
 use crate::pb::etcdserverpb::{
@@ -27,7 +27,7 @@ use crate::pb::v3electionpb::{LeaderRequest, LeaderResponse};
 /// request is retried like a read. Later failures are returned to the caller. Dropping the stream
 /// cancels it on the server.
 pub struct Messages<M> {
-    call: Arc<Call>,
+    call: Arc<ClientCall>,
     state: State<M>,
     stall: Option<Duration>,
     /// Keeps the connection open.
@@ -78,7 +78,7 @@ impl Client {
                 Ok((messages.message().await?, Open { stub, messages }))
             }
         };
-        let request = Request { call: call.clone(), token: TokenChoice::Current };
+        let request = CallRequest { call: call.clone(), token: TokenChoice::Current };
         let core = self.core.clone();
         let first: FirstMessage<R::Reply> =
             Box::pin(async move { core.execute(request, attempt).await });

@@ -7,12 +7,12 @@ use tokio::time::Instant;
 
 use super::rpc_errors;
 use crate::base::release::Version;
-use crate::base::tls::Chain;
+use crate::base::tls::CertificateChain;
 use crate::client::config::Config;
 use crate::client::error::{Error, Outcome};
 use crate::client::grpc::method::UnaryRpc;
 use crate::client::layers::call::TokenChoice;
-use crate::client::state::core::{Core, Options};
+use crate::client::state::core::{Core, HandleOptions};
 use crate::client::state::login::{LoggedIn, Token};
 use crate::client::transport::dial::Peer;
 use crate::pb::etcdserverpb::*;
@@ -33,7 +33,7 @@ const OLDEST_TEXT: &str = "3.6";
 #[derive(Debug, Clone)]
 pub struct Client {
     pub(in crate::client) core: Arc<Core>,
-    pub(in crate::client) options: Options,
+    pub(in crate::client) options: HandleOptions,
 }
 
 impl Client {
@@ -68,7 +68,7 @@ impl Client {
     }
 
     /// Returns the certificate that `endpoint` presented on its current connection.
-    pub(crate) fn server_certificate(&self, endpoint: &str) -> Option<Chain> {
+    pub(crate) fn server_certificate(&self, endpoint: &str) -> Option<CertificateChain> {
         self.core.channel(endpoint).server_certificate()
     }
 
@@ -118,7 +118,7 @@ impl Client {
         self.with(|options| options.watch_stream = number)
     }
 
-    fn with(&self, change: impl FnOnce(&mut Options)) -> Self {
+    fn with(&self, change: impl FnOnce(&mut HandleOptions)) -> Self {
         let mut client = self.clone();
         change(&mut client.options);
         client

@@ -15,13 +15,13 @@ pub(crate) enum Compression {
 /// `GzEncoder` writes its trailer on drop, which would make a failed download look complete. Each
 /// encoder therefore writes to a buffer, and only `write` and `finish` copy that buffer to the
 /// output.
-pub(crate) enum Encoder {
+pub(crate) enum SnapshotEncoder {
     Plain,
     Gzip(Box<GzEncoder<Vec<u8>>>),
     Zstd(zstd::Encoder<'static, Vec<u8>>),
 }
 
-impl Encoder {
+impl SnapshotEncoder {
     pub(crate) fn new(compression: Option<Compression>) -> io::Result<Self> {
         Ok(match compression {
             None => Self::Plain,

@@ -4,6 +4,6 @@ mod compress;
 mod save;
 mod verify;
 
-pub(crate) use compress::{Compression, Encoder};
+pub(crate) use compress::{Compression, SnapshotEncoder};
 pub use save::{SaveError, Saved, Saving};
 pub(crate) use verify::Verifier;

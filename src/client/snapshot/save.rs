@@ -3,7 +3,7 @@
 use std::io::{self, Write};
 use std::path::{Path, PathBuf};
 
-use super::compress::{Compression, Encoder};
+use super::compress::{Compression, SnapshotEncoder};
 use super::verify::Verifier;
 use crate::base::disk::{AtomicFile, parent_of, sync_all};
 use crate::client::{Client, Error};
@@ -146,7 +146,7 @@ impl Client {
         mut progress: impl FnMut(Saving<'_>),
     ) -> Result<Saved, SaveError> {
         let write_error = |source| SaveError::Write { part: name.to_owned(), source };
-        let mut encoder = Encoder::new(compression).map_err(write_error)?;
+        let mut encoder = SnapshotEncoder::new(compression).map_err(write_error)?;
         let mut messages = self.snapshot();
         let first = messages.next().await;
         if first.as_ref().err().is_none_or(|error| error.status().is_some()) {

@@ -12,7 +12,7 @@ use std::time::Duration;
 use tokio::time::{Instant, sleep_until};
 
 use crate::client::error::Failure;
-use crate::client::transport::channel::{Channel, Dialing, View};
+use crate::client::transport::channel::{Channel, ChannelView, Dialing};
 use crate::client::transport::conn::Conn;
 
 /// How long an attempt waits for its selected endpoint to connect before it tries another.
@@ -23,7 +23,7 @@ const STAGGER: Duration = Duration::from_millis(200);
 const RECENT: Duration = Duration::from_millis(50);
 
 #[derive(Debug)]
-pub(crate) struct Balancer {
+pub(crate) struct EndpointBalancer {
     channels: RwLock<Arc<[Arc<Channel>]>>,
     next: AtomicUsize,
     pub(crate) shared: Arc<Dialing>,
@@ -31,7 +31,7 @@ pub(crate) struct Balancer {
 
 /// The endpoints that one call may use, and what its attempts learned about them.
 #[derive(Debug)]
-pub(crate) struct Route {
+pub(crate) struct CallRoute {
     channels: Arc<[Arc<Channel>]>,
     /// Each channel's count of failed dials when the call began.
     dials: Vec<u64>,
@@ -46,7 +46,7 @@ pub(crate) struct Route {
     pub(crate) wait: bool,
 }
 
-impl Route {
+impl CallRoute {
     pub(crate) fn len(&self) -> usize {
         self.channels.len()
     }
@@ -90,7 +90,7 @@ impl Route {
     }
 }
 
-impl Balancer {
+impl EndpointBalancer {
     pub(crate) fn new(channels: Vec<Arc<Channel>>, shared: Arc<Dialing>) -> Self {
         // A random first endpoint spreads the load of many short-lived clients.
         let next = AtomicUsize::new(fastrand::usize(..1 << 16));
@@ -114,12 +114,17 @@ impl Balancer {
     }
 
     /// Creates the route of a call: all endpoints, or only `named`.
-    pub(crate) fn route(&self, named: Option<&Arc<Channel>>, learner: bool, wait: bool) -> Route {
+    pub(crate) fn route(
+        &self,
+        named: Option<&Arc<Channel>>,
+        learner: bool,
+        wait: bool,
+    ) -> CallRoute {
         let channels = match named {
             Some(channel) => Arc::from([channel.clone()]),
             None => self.channels(),
         };
-        Route {
+        CallRoute {
             dials: channels.iter().map(|channel| channel.failed_dials()).collect(),
             avoid: channels.iter().map(|channel| AtomicBool::new(channel.is_demoted())).collect(),
             began: Instant::now(),
@@ -133,11 +138,11 @@ impl Balancer {
     /// Returns a connection for the next attempt, or every endpoint's failure.
     pub(crate) async fn pick(
         &self,
-        route: &Route,
+        route: &CallRoute,
     ) -> Result<(Arc<Channel>, Arc<Conn>), Vec<Failure>> {
         // With one connected endpoint, there is nothing to choose or to wait for.
         if let [channel] = &*route.channels
-            && let View::Ready(conn) = channel.view()
+            && let ChannelView::Ready(conn) = channel.view()
         {
             return Ok((channel.clone(), conn));
         }
@@ -165,7 +170,7 @@ impl Balancer {
         }
     }
 
-    fn try_pick(&self, route: &Route, ticket: usize, turn_ends: &mut Instant) -> Step {
+    fn try_pick(&self, route: &CallRoute, ticket: usize, turn_ends: &mut Instant) -> Step {
         let allowed = route.allowed();
         let now = Instant::now();
         let channels = route.channels.clone();
@@ -176,17 +181,19 @@ impl Balancer {
         let mut candidates = Vec::with_capacity(views.len());
         for view in &views {
             match &view.2 {
-                View::Failed { again, .. } if *again <= now => view.1.start(),
-                View::Failed { .. } | View::Suspect(_) | View::Connecting { first: false } => {}
-                View::New | View::Connecting { first: true } | View::Ready(_) => {
-                    candidates.push(view)
-                }
+                ChannelView::Failed { again, .. } if *again <= now => view.1.start(),
+                ChannelView::Failed { .. }
+                | ChannelView::Suspect(_)
+                | ChannelView::Connecting { first: false } => {}
+                ChannelView::New
+                | ChannelView::Connecting { first: true }
+                | ChannelView::Ready(_) => candidates.push(view),
             }
         }
         if let Some((_, channel, view)) = turn(&candidates, ticket).copied() {
             match view {
-                View::Ready(conn) => return Step::Take((*channel).clone(), conn.clone()),
-                View::New => channel.start(),
+                ChannelView::Ready(conn) => return Step::Take((*channel).clone(), conn.clone()),
+                ChannelView::New => channel.start(),
                 _ => {}
             }
             if now < *turn_ends {
@@ -194,12 +201,12 @@ impl Balancer {
             }
             // The chosen endpoint is slow. Use a connected one, or dial the next.
             let ready: Vec<_> =
-                candidates.iter().filter(|view| matches!(view.2, View::Ready(_))).collect();
-            if let Some((_, channel, View::Ready(conn))) = turn(&ready, ticket) {
+                candidates.iter().filter(|view| matches!(view.2, ChannelView::Ready(_))).collect();
+            if let Some((_, channel, ChannelView::Ready(conn))) = turn(&ready, ticket) {
                 return Step::Take((*channel).clone(), conn.clone());
             }
             if let Some((_, channel, _)) =
-                candidates.iter().find(|view| matches!(view.2, View::New))
+                candidates.iter().find(|view| matches!(view.2, ChannelView::New))
             {
                 channel.start();
                 *turn_ends = now + STAGGER;
@@ -216,8 +223,8 @@ impl Balancer {
     /// the call dials each endpoint once and then fails.
     fn pick_fallback(
         &self,
-        route: &Route,
-        views: &[(usize, &Arc<Channel>, View)],
+        route: &CallRoute,
+        views: &[(usize, &Arc<Channel>, ChannelView)],
         now: Instant,
     ) -> Step {
         // No other endpoint is usable, so retry the endpoints on which this call has failed.
@@ -230,8 +237,8 @@ impl Balancer {
         for (at, channel, view) in views {
             match view {
                 // `try_pick` has just started this dial.
-                View::Failed { again, .. } if *again <= now => connecting = true,
-                View::Failed { again, at: failed } => {
+                ChannelView::Failed { again, .. } if *again <= now => connecting = true,
+                ChannelView::Failed { again, at: failed } => {
                     let seen = route.dials.get(*at).is_some_and(|d| channel.failed_dials() > *d)
                         || failed.is_some_and(|at| at + RECENT > route.began);
                     if !route.wait && !seen {
@@ -241,8 +248,8 @@ impl Balancer {
                     }
                     soonest = Some(soonest.map_or(*again, |soonest| soonest.min(*again)));
                 }
-                View::Connecting { .. } => connecting = true,
-                View::New | View::Ready(_) | View::Suspect(_) => {}
+                ChannelView::Connecting { .. } => connecting = true,
+                ChannelView::New | ChannelView::Ready(_) | ChannelView::Suspect(_) => {}
             }
         }
         if connecting {
@@ -250,7 +257,7 @@ impl Balancer {
         }
         // A connection that has stopped responding may recover, so try it instead of failing.
         for (_, channel, view) in views {
-            if let View::Suspect(conn) = view {
+            if let ChannelView::Suspect(conn) = view {
                 return Step::Take((*channel).clone(), conn.clone());
             }
         }

@@ -9,7 +9,7 @@ use futures_util::future::BoxFuture;
 use tokio::time::{Instant, sleep};
 use tower::{ServiceBuilder, ServiceExt};
 
-use super::balancer::Balancer;
+use super::balancer::EndpointBalancer;
 use super::login::{Login, Token};
 use super::tasks::Tasks;
 use crate::client::Client;
@@ -18,22 +18,22 @@ use crate::client::choice::ClusterPin;
 use crate::client::concurrency::keepalive::Keeper;
 use crate::client::config::Config;
 use crate::client::error::{ConfigError, Error, Failure};
-use crate::client::grpc::duplex::{Duplex, Opening};
-use crate::client::grpc::method::{self, DuplexRpc, Method, Shape, UnaryRpc};
+use crate::client::grpc::duplex::{Duplex, PendingDuplex};
+use crate::client::grpc::method::{self, DuplexRpc, RpcMethod, RpcShape, UnaryRpc};
 use crate::client::grpc::stub::Stub;
-use crate::client::layers::auth::Auth;
-use crate::client::layers::call::{Call, Request, TokenChoice};
+use crate::client::layers::auth::TokenAuth;
+use crate::client::layers::call::{CallRequest, ClientCall, TokenChoice};
 use crate::client::layers::deadline::Deadline;
 use crate::client::layers::invoke::{AnyReply, Invoke};
-use crate::client::layers::member_check::{MemberCheck, Vote};
+use crate::client::layers::member_check::{ClusterVote, MemberCheck};
 use crate::client::layers::read_only::ReadOnly;
 use crate::client::layers::retry::Retry;
 use crate::client::layers::round_robin::RoundRobin;
 use crate::client::layers::version_check::VersionCheck;
 use crate::client::transport::channel::{Channel, Dialing};
-use crate::client::transport::conn::Times;
+use crate::client::transport::conn::ConnectionTimes;
 use crate::client::transport::endpoint::Endpoint;
-use crate::client::transport::tls::Trust;
+use crate::client::transport::tls::TlsCache;
 use crate::client::watch::Hubs;
 use crate::pb::redact::debug_only;
 
@@ -43,7 +43,7 @@ const BACKGROUND_TIMEOUT: Duration = Duration::from_secs(5);
 /// The state that a `Client` shares with its clones, which are called handles.
 pub(in crate::client) struct Core {
     pub(in crate::client) config: Arc<Config>,
-    pub(in crate::client) balancer: Arc<Balancer>,
+    pub(in crate::client) balancer: Arc<EndpointBalancer>,
     pub(in crate::client) login: Login,
     pub(in crate::client) pin: Arc<ClusterPin>,
     pub(in crate::client) detects_restores: bool,
@@ -63,7 +63,7 @@ debug_only!(Core: config);
 
 /// The settings of one handle.
 #[derive(Debug, Clone, Default)]
-pub(in crate::client) struct Options {
+pub(in crate::client) struct HandleOptions {
     /// The deadline for all calls made through this handle.
     pub(in crate::client) deadline: Option<Instant>,
     /// The timeout of each call.
@@ -108,7 +108,7 @@ impl Core {
             return Err(ConfigError::NoEndpoints);
         }
         let login = Login::new(&config.identity, config.login_timeout)?;
-        let trust = Trust::with_pem(config.tls.clone(), pem);
+        let trust = TlsCache::with_pem(config.tls.clone(), pem);
         if endpoints.iter().any(|endpoint| endpoint.tls) {
             // Report a bad file once, instead of as the failure of every endpoint.
             trust.settings()?;
@@ -118,7 +118,7 @@ impl Core {
             routes,
             credentials: config.identity.clone(),
             proxy,
-            times: Times {
+            times: ConnectionTimes {
                 connect: config.connect_timeout,
                 patience: config.patience,
                 keepalive: config.keepalive,
@@ -128,7 +128,7 @@ impl Core {
             last_loss: Mutex::default(),
         });
         let channels = endpoints.into_iter().map(|e| Channel::new(e, shared.clone())).collect();
-        let balancer = Arc::new(Balancer::new(channels, shared));
+        let balancer = Arc::new(EndpointBalancer::new(channels, shared));
         Ok(Arc::new(Self {
             config: Arc::new(config),
             balancer,
@@ -178,7 +178,7 @@ impl Core {
     /// Makes a unary call. Returns the reply and the endpoint that sent it.
     pub(in crate::client) async fn unary<R: UnaryRpc>(
         self: &Arc<Self>,
-        options: &Options,
+        options: &HandleOptions,
         message: R,
         token: TokenChoice,
     ) -> Result<(R::Reply, Arc<Channel>), Error> {
@@ -192,7 +192,7 @@ impl Core {
             let response = R::invoke(&stub, message.clone());
             async move { Ok((response.await?.into_inner(), stub.channel)) }
         };
-        self.execute(Request { call, token }, attempt).await
+        self.execute(CallRequest { call, token }, attempt).await
     }
 
     /// Opens a bidirectional stream that has failed `breaks` times in a row, after a backoff of at
@@ -203,8 +203,8 @@ impl Core {
         breaks: u32,
         max_delay: Duration,
         rejected: Option<Token>,
-        options: Options,
-    ) -> Opening<R> {
+        options: HandleOptions,
+    ) -> PendingDuplex<R> {
         let delay = reopen_delay(breaks, max_delay);
         if !delay.is_zero() {
             let delay_seconds = delay.as_secs_f64();
@@ -215,15 +215,19 @@ impl Core {
             let call = self.new_call(&options, R::METHOD);
             let token = rejected.map_or(TokenChoice::Current, TokenChoice::NewerThan);
             let attempt = |stub| std::future::ready(Ok(Duplex::new(stub)));
-            self.execute(Request { call, token }, attempt).await
+            self.execute(CallRequest { call, token }, attempt).await
         })
     }
 
     /// Builds a call from a handle's options and the configuration. The timeout starts now.
-    pub(in crate::client) fn new_call(&self, options: &Options, method: Method) -> Arc<Call> {
+    pub(in crate::client) fn new_call(
+        &self,
+        options: &HandleOptions,
+        method: RpcMethod,
+    ) -> Arc<ClientCall> {
         let started = Instant::now();
         let timeout = match (options.timeout, options.deadline, method.shape) {
-            (None, None, Shape::Unary) => self.config.call_timeout,
+            (None, None, RpcShape::Unary) => self.config.call_timeout,
             (timeout, ..) => timeout,
         };
         let deadline =
@@ -240,7 +244,7 @@ impl Core {
         };
         let wait = options.wait_for_ready.unwrap_or(self.config.wait_for_ready);
         let route = self.balancer.route(options.endpoint.as_ref(), method.learner, wait);
-        let mut call = Call::new(method, route, require_leader, started, deadline);
+        let mut call = ClientCall::new(method, route, require_leader, started, deadline);
         call.is_part_of_vote = options.is_part_of_vote;
         if method.reads_keys() {
             call.max_silence = options.max_silence;
@@ -256,7 +260,7 @@ impl Core {
     /// Passes a request through the layers, which run `attempt` once per attempt.
     pub(in crate::client) async fn execute<T, F>(
         self: &Arc<Self>,
-        request: Request,
+        request: CallRequest,
         attempt: impl Fn(Stub) -> F + Send + Sync + 'static,
     ) -> Result<T, Error>
     where
@@ -270,7 +274,7 @@ impl Core {
 
     fn run_layers(
         self: &Arc<Self>,
-        request: Request,
+        request: CallRequest,
         invoke: Invoke,
     ) -> BoxFuture<'static, Result<AnyReply, Error>> {
         self.recheck_learners();
@@ -280,8 +284,8 @@ impl Core {
             .layer_fn(|inner| ReadOnly { inner, source: self.read_only.clone() })
             .layer_fn(|inner| Deadline { inner })
             .layer_fn(|inner| Retry { inner, config: self.config.clone(), can_log_in })
-            .layer_fn(|inner| Vote { inner, core: self.clone() })
-            .layer_fn(|inner| Auth { inner, tokens: self.clone() })
+            .layer_fn(|inner| ClusterVote { inner, core: self.clone() })
+            .layer_fn(|inner| TokenAuth { inner, tokens: self.clone() })
             .layer_fn(|inner| RoundRobin { inner, balancer: self.balancer.clone() })
             .layer_fn(|inner| MemberCheck { inner, core: self.clone() })
             .layer_fn(|inner| VersionCheck { inner, core: self.clone() })
@@ -297,7 +301,8 @@ impl Core {
             let channel = channel.clone();
             self.balancer.shared.tasks.spawn(async move {
                 let Some(core) = core.upgrade() else { return };
-                let options = Options { endpoint: Some(channel.clone()), ..Options::default() };
+                let options =
+                    HandleOptions { endpoint: Some(channel.clone()), ..HandleOptions::default() };
                 let client = Client { core, options }.within(BACKGROUND_TIMEOUT);
                 if let Ok(status) = client.status().await {
                     channel.set_learner(status.is_learner);
@@ -317,7 +322,7 @@ impl Core {
             loop {
                 sleep(interval).await;
                 let Some(core) = core.upgrade() else { return };
-                let client = Client { core, options: Options::default() };
+                let client = Client { core, options: HandleOptions::default() };
                 // Like clientv3, keep the old list if the lookup fails.
                 let _ = client.within(BACKGROUND_TIMEOUT).sync_members().await;
             }
@@ -329,13 +334,17 @@ impl Core {
     }
 
     /// Records that a learner rejected a stream. Returns whether `options` allow no other member.
-    pub(in crate::client) fn note_learner(&self, channel: &Channel, options: &Options) -> bool {
+    pub(in crate::client) fn note_learner(
+        &self,
+        channel: &Channel,
+        options: &HandleOptions,
+    ) -> bool {
         channel.set_learner(true);
         self.balancer.route(options.endpoint.as_ref(), false, false).has_only_learners()
     }
 
     /// Returns the current failure of each endpoint that `options` allow.
-    pub(in crate::client) fn channel_failures(&self, options: &Options) -> Vec<Failure> {
+    pub(in crate::client) fn channel_failures(&self, options: &HandleOptions) -> Vec<Failure> {
         self.balancer.route(options.endpoint.as_ref(), true, true).failures()
     }
 }

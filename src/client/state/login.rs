@@ -8,7 +8,7 @@ use futures_util::future::select_all;
 use http::HeaderValue;
 use tokio::time::Instant;
 
-use super::core::{Core, Options};
+use super::core::{Core, HandleOptions};
 use crate::base::excerpt::Url;
 use crate::client::Client;
 use crate::client::choice::revision_read;
@@ -141,7 +141,7 @@ impl Login {
         if let Some((_, error)) = rejection.as_ref().filter(|(at, _)| *at > began) {
             return Err(error.clone());
         }
-        let options = Options { deadline, ..Options::default() };
+        let options = HandleOptions { deadline, ..HandleOptions::default() };
         let (token, _) = self.authenticate(core, options, timeout).await.inspect_err(|error| {
             if error.is_text(rpc_errors::AUTH_FAILED) {
                 *rejection = Some((Instant::now(), error.clone()));
@@ -161,7 +161,7 @@ impl Login {
     pub(in crate::client) async fn obtain(
         &self,
         core: &Arc<Core>,
-        options: Options,
+        options: HandleOptions,
     ) -> Result<(Token, Option<String>), Error> {
         self.authenticate(core, options, self.timeout).await
     }
@@ -169,14 +169,14 @@ impl Login {
     async fn authenticate(
         &self,
         core: &Arc<Core>,
-        options: Options,
+        options: HandleOptions,
         timeout: Option<Duration>,
     ) -> Result<(Token, Option<String>), Error> {
         let Some((user, password)) = &self.credentials else { return Ok((self.held(), None)) };
         let request = AuthenticateRequest { name: user.clone(), password: password.clone() };
         let own = timeout.map(|timeout| Instant::now() + timeout);
         let deadline = [own, options.deadline].into_iter().flatten().min();
-        let reply = send_login(core, &Options { deadline, ..options }, &request).await;
+        let reply = send_login(core, &HandleOptions { deadline, ..options }, &request).await;
         let (value, issuer) = match reply {
             Ok((reply, channel)) => (Some(header(&reply.token)?), channel.endpoint.text.clone()),
             Err(ref error @ Error::Status { ref endpoint, .. })
@@ -209,7 +209,7 @@ impl Login {
 /// stay open, because a password check can also be slow.
 async fn send_login(
     core: &Arc<Core>,
-    options: &Options,
+    options: &HandleOptions,
     request: &AuthenticateRequest,
 ) -> Result<(AuthenticateResponse, Arc<Channel>), Error> {
     let may_move = options.endpoint.is_none() && core.pin.is_enabled();

@@ -21,14 +21,14 @@ use tokio::sync::Notify;
 use tokio::time::{Instant, timeout};
 
 use super::checked::{Checked, check};
-use super::conn::{self, Conn, Health, Times};
+use super::conn::{self, Conn, ConnectionHealth, ConnectionTimes};
 use super::dial::{Peer, answers_to_tls, dial};
 use super::endpoint::Endpoint;
 use super::proxy::Proxy;
-use super::tls::Trust;
-use crate::base::container::{Route, Routes};
+use super::tls::TlsCache;
+use crate::base::container::{WorkloadRoute, WorkloadRoutes};
 use crate::base::excerpt::Url;
-use crate::base::tls::Chain;
+use crate::base::tls::CertificateChain;
 use crate::client::config::Identity;
 use crate::client::error::{Cause, Failure};
 use crate::client::state::tasks::Tasks;
@@ -65,12 +65,12 @@ pub(crate) struct Channel {
 /// The state that all channels of a client share.
 #[derive(Debug)]
 pub(crate) struct Dialing {
-    pub(crate) trust: Trust,
+    pub(crate) trust: TlsCache,
     pub(crate) proxy: Proxy,
-    pub(crate) routes: Routes,
+    pub(crate) routes: WorkloadRoutes,
     /// Some members tell who they are only after a login.
     pub(crate) credentials: Identity,
-    pub(crate) times: Times,
+    pub(crate) times: ConnectionTimes,
     /// Notified whenever a channel changes its state.
     pub(crate) changed: Notify,
     pub(crate) tasks: Tasks,
@@ -80,7 +80,7 @@ pub(crate) struct Dialing {
 
 impl Dialing {
     /// Returns the route of an endpoint that stands for a container or a Pod.
-    pub(crate) fn route(&self, endpoint: &Endpoint) -> Option<&Arc<Route>> {
+    pub(crate) fn route(&self, endpoint: &Endpoint) -> Option<&Arc<WorkloadRoute>> {
         self.routes.find(&endpoint.name, endpoint.port()?)
     }
 
@@ -120,7 +120,7 @@ impl State {
 
 /// A channel's state, as the balancer sees it.
 #[derive(Debug, Clone)]
-pub(crate) enum View {
+pub(crate) enum ChannelView {
     New,
     Connecting {
         first: bool,
@@ -151,19 +151,21 @@ impl Channel {
         self.state.lock().expect("no panic while it is held")
     }
 
-    pub(crate) fn view(&self) -> View {
+    pub(crate) fn view(&self) -> ChannelView {
         match &*self.state() {
-            State::New => View::New,
+            State::New => ChannelView::New,
             State::Connecting { first, since, .. } => {
-                View::Connecting { first: *first && since.elapsed() < SLOW_CONNECT }
+                ChannelView::Connecting { first: *first && since.elapsed() < SLOW_CONNECT }
             }
-            State::Ready(conn) if conn.is_usable() => View::Ready(Arc::clone(conn)),
-            State::Ready(conn) if conn.health() == Health::Suspect && conn.is_established() => {
-                View::Suspect(Arc::clone(conn))
+            State::Ready(conn) if conn.is_usable() => ChannelView::Ready(Arc::clone(conn)),
+            State::Ready(conn)
+                if conn.health() == ConnectionHealth::Suspect && conn.is_established() =>
+            {
+                ChannelView::Suspect(Arc::clone(conn))
             }
             // The connection never responded or has just died. `run` will record the failure.
-            State::Ready(_) => View::Connecting { first: false },
-            State::Failed { again, at, .. } => View::Failed { again: *again, at: *at },
+            State::Ready(_) => ChannelView::Connecting { first: false },
+            State::Failed { again, at, .. } => ChannelView::Failed { again: *again, at: *at },
         }
     }
 
@@ -189,9 +191,9 @@ impl Channel {
     }
 
     /// Returns the certificate that the server presented on the current connection.
-    pub(crate) fn server_certificate(&self) -> Option<Chain> {
+    pub(crate) fn server_certificate(&self) -> Option<CertificateChain> {
         match &*self.state() {
-            State::Ready(conn) => Chain::new(conn.certificates.clone()),
+            State::Ready(conn) => CertificateChain::new(conn.certificates.clone()),
             _ => None,
         }
     }

@@ -8,7 +8,7 @@ use tokio::time::timeout;
 use super::blocking::run_on_thread;
 use super::channel::{Channel, Dialing};
 use super::conn::Conn;
-use crate::base::container::{Guess, Identity};
+use crate::base::container::{Guess, WorkloadIdentity};
 use crate::client::choice::{ask_view, is_final};
 use crate::client::config::Identity as Credentials;
 use crate::client::error::Cause;
@@ -45,7 +45,11 @@ pub(super) async fn check(
         // A learner, or a member that requires a login, tells at most its IDs.
         let view = ask_view(stub.clone()).await.map_err(|status| stub.error(&status).cause())?;
         let member_id = Some(view.member_id).filter(|id| *id != 0);
-        let ids = Identity { member_id, cluster_id: view.cluster_id, ..Identity::default() };
+        let ids = WorkloadIdentity {
+            member_id,
+            cluster_id: view.cluster_id,
+            ..WorkloadIdentity::default()
+        };
         if confirms(ids, &guess).await? {
             return Ok(false);
         }
@@ -67,7 +71,7 @@ pub(super) async fn check(
 }
 
 /// Returns whether `found` proves the guess. Fails if it contradicts the guess.
-async fn confirms(found: Identity, guess: &Guess) -> Result<bool, Cause> {
+async fn confirms(found: WorkloadIdentity, guess: &Guess) -> Result<bool, Cause> {
     let guess = guess.clone();
     let verdict = run_on_thread(move || guess.check(&found)).await;
     let verdict = verdict.map_err(|error| Cause::Socket(error.to_string()))?;
@@ -75,7 +79,7 @@ async fn confirms(found: Identity, guess: &Guess) -> Result<bool, Cause> {
 }
 
 /// Returns the entry that the member has for itself, or `None` if it does not tell.
-async fn ask_entry(stub: &Stub) -> Result<Option<Identity>, Cause> {
+async fn ask_entry(stub: &Stub) -> Result<Option<WorkloadIdentity>, Cause> {
     let request = MemberListRequest { linearizable: false };
     let list = match MemberListRequest::invoke(stub, request).await {
         Ok(list) => list.into_inner(),
@@ -84,7 +88,10 @@ async fn ask_entry(stub: &Stub) -> Result<Option<Identity>, Cause> {
     };
     let header = list.header.unwrap_or_default();
     let own = list.members.iter().find(|it| it.id == header.member_id && it.id != 0);
-    Ok(own.map(|own| Identity { cluster_id: Some(header.cluster_id), ..Identity::of(own) }))
+    Ok(own.map(|own| WorkloadIdentity {
+        cluster_id: Some(header.cluster_id),
+        ..WorkloadIdentity::of(own)
+    }))
 }
 
 async fn log_in(stub: &Stub, credentials: &Credentials) -> Option<Token> {

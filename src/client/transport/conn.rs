@@ -31,7 +31,7 @@ use tokio::sync::{Notify, watch};
 use tokio::time::{Instant, sleep_until};
 use tokio_rustls::rustls::pki_types::CertificateDer;
 
-use super::dial::{Peer, Stream};
+use super::dial::{DialedStream, Peer};
 use super::tls;
 use crate::client::config::Keepalive;
 use crate::client::error::Cause;
@@ -51,7 +51,7 @@ const STREAM_WINDOW: u32 = 4 << 20;
 const CONNECTION_WINDOW: u32 = (1 << 31) - 1;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Health {
+pub(crate) enum ConnectionHealth {
     Fresh,
     Live,
     Suspect,
@@ -78,7 +78,7 @@ pub(crate) struct Conn {
 
 #[derive(Debug)]
 struct Shared {
-    health: watch::Sender<Health>,
+    health: watch::Sender<ConnectionHealth>,
     /// Wakes the driver to send a ping. Signaled when a call has waited `patience` for a reply.
     probe: Notify,
     created: Instant,
@@ -92,7 +92,7 @@ struct Shared {
 }
 
 #[derive(Debug, Clone, Copy)]
-pub(crate) struct Times {
+pub(crate) struct ConnectionTimes {
     pub(crate) connect: Duration,
     pub(crate) patience: Duration,
     pub(crate) keepalive: Option<Keepalive>,
@@ -118,12 +118,12 @@ pub(crate) struct Broken {
 
 /// Starts HTTP/2 on a stream. The connection makes progress only while `Driver::run` is polled.
 pub(crate) async fn open(
-    stream: Stream,
-    times: Times,
+    stream: DialedStream,
+    times: ConnectionTimes,
     has_certificate: bool,
 ) -> Result<(Conn, Driver), Cause> {
     let shared = Arc::new(Shared {
-        health: watch::Sender::new(Health::Fresh),
+        health: watch::Sender::new(ConnectionHealth::Fresh),
         probe: Notify::new(),
         created: Instant::now(),
         last_read: AtomicU64::new(0),
@@ -155,17 +155,17 @@ pub(crate) async fn open(
 }
 
 impl Conn {
-    pub(crate) fn health(&self) -> Health {
+    pub(crate) fn health(&self) -> ConnectionHealth {
         *self.shared.health.borrow()
     }
 
     /// Subscribes to health changes. The receiver does not keep the connection open.
-    pub(crate) fn health_changes(&self) -> watch::Receiver<Health> {
+    pub(crate) fn health_changes(&self) -> watch::Receiver<ConnectionHealth> {
         self.shared.health.subscribe()
     }
 
     pub(crate) fn is_usable(&self) -> bool {
-        matches!(self.health(), Health::Fresh | Health::Live)
+        matches!(self.health(), ConnectionHealth::Fresh | ConnectionHealth::Live)
     }
 
     pub(crate) fn is_established(&self) -> bool {
@@ -175,7 +175,7 @@ impl Conn {
     /// Returns why the connection is not usable.
     pub(crate) fn cause(&self) -> Cause {
         match self.health() {
-            Health::Suspect | Health::Fresh => self.shared.silence(),
+            ConnectionHealth::Suspect | ConnectionHealth::Fresh => self.shared.silence(),
             _ => self.shared.cause(),
         }
     }
@@ -213,10 +213,10 @@ impl Conn {
     /// Waits for the server's first frame. Fails if the connection becomes suspect or dead first.
     pub(crate) async fn established(&self) -> Result<(), Cause> {
         let mut health = self.shared.health.subscribe();
-        let settled = health.wait_for(|now| *now != Health::Fresh).await;
+        let settled = health.wait_for(|now| *now != ConnectionHealth::Fresh).await;
         match settled.map(|now| *now) {
-            Ok(Health::Live) => Ok(()),
-            Ok(Health::Suspect) => Err(Cause::Silent(self.shared.created.elapsed())),
+            Ok(ConnectionHealth::Live) => Ok(()),
+            Ok(ConnectionHealth::Suspect) => Err(Cause::Silent(self.shared.created.elapsed())),
             _ => Err(self.shared.cause()),
         }
     }
@@ -226,14 +226,14 @@ impl Conn {
     /// `was_suspect` means that the connection was already suspect when the call began. Such a call
     /// had no better endpoint, so it waits until the connection is dead.
     pub(crate) async fn unresponsive(&self, was_suspect: bool) -> Cause {
-        let over = |now: &Health| match now {
-            Health::Suspect => !was_suspect,
-            Health::Dead => true,
-            Health::Fresh | Health::Live => false,
+        let over = |now: &ConnectionHealth| match now {
+            ConnectionHealth::Suspect => !was_suspect,
+            ConnectionHealth::Dead => true,
+            ConnectionHealth::Fresh | ConnectionHealth::Live => false,
         };
         let mut health = self.shared.health.subscribe();
         match health.wait_for(over).await.map(|now| *now) {
-            Ok(Health::Suspect) => self.shared.silence(),
+            Ok(ConnectionHealth::Suspect) => self.shared.silence(),
             _ => self.shared.cause(),
         }
     }
@@ -298,9 +298,9 @@ impl Shared {
             return Err(io::Error::other(text));
         }
         self.health.send_if_modified(|health| {
-            let changes = matches!(health, Health::Fresh | Health::Suspect);
+            let changes = matches!(health, ConnectionHealth::Fresh | ConnectionHealth::Suspect);
             if changes {
-                *health = Health::Live;
+                *health = ConnectionHealth::Live;
             }
             changes
         });
@@ -353,7 +353,7 @@ fn not_settings(first: &[u8]) -> Option<Cause> {
 pub(crate) struct Driver {
     connection: h2::client::Connection<MonitoredStream>,
     shared: Arc<Shared>,
-    times: Times,
+    times: ConnectionTimes,
 }
 
 impl Driver {
@@ -392,7 +392,7 @@ impl Driver {
                         Check::Fine => {}
                         Check::Ping => pinged = ping(&mut pings),
                         Check::Suspect => {
-                            shared.health.send_replace(Health::Suspect);
+                            shared.health.send_replace(ConnectionHealth::Suspect);
                         }
                         Check::Dead => break shared.silence(),
                     }
@@ -400,7 +400,7 @@ impl Driver {
             }
         };
         let _ = shared.end.set(cause.clone());
-        shared.health.send_replace(Health::Dead);
+        shared.health.send_replace(ConnectionHealth::Dead);
         (cause, shared.last_read().is_some())
     }
 }
@@ -434,7 +434,7 @@ enum Check {
 /// `Dead`.
 fn awaited_reply(
     shared: &Shared,
-    times: &Times,
+    times: &ConnectionTimes,
     ping: Option<Instant>,
 ) -> Option<(Instant, Duration, Option<Duration>)> {
     match (shared.last_read(), ping) {
@@ -449,11 +449,11 @@ fn awaited_reply(
 }
 
 /// Returns the time of the next health check, or `shared.created` if none is needed.
-fn next_check(shared: &Shared, times: &Times, ping: Option<Instant>) -> Instant {
+fn next_check(shared: &Shared, times: &ConnectionTimes, ping: Option<Instant>) -> Instant {
     if let Some((since, suspect, fatal)) = awaited_reply(shared, times, ping) {
         return match (*shared.health.borrow(), fatal) {
-            (Health::Suspect, Some(fatal)) => since + fatal,
-            (Health::Suspect, None) => shared.created,
+            (ConnectionHealth::Suspect, Some(fatal)) => since + fatal,
+            (ConnectionHealth::Suspect, None) => shared.created,
             _ => since + suspect,
         };
     }
@@ -475,12 +475,12 @@ fn wants_ping(shared: &Shared, keep: &Keepalive) -> bool {
     keep.while_idle || shared.busy.load(Ordering::Relaxed) > 0
 }
 
-fn check(shared: &Shared, times: &Times, ping: Option<Instant>) -> Check {
+fn check(shared: &Shared, times: &ConnectionTimes, ping: Option<Instant>) -> Check {
     if let Some((since, suspect, fatal)) = awaited_reply(shared, times, ping) {
         let quiet = since.elapsed();
         return if fatal.is_some_and(|fatal| quiet >= fatal) {
             Check::Dead
-        } else if quiet >= suspect && *shared.health.borrow() != Health::Suspect {
+        } else if quiet >= suspect && *shared.health.borrow() != ConnectionHealth::Suspect {
             Check::Suspect
         } else {
             Check::Fine
@@ -496,7 +496,7 @@ fn check(shared: &Shared, times: &Times, ping: Option<Instant>) -> Check {
 
 /// Wraps the socket to record the time of each read and to inspect the first bytes.
 struct MonitoredStream {
-    stream: Stream,
+    stream: DialedStream,
     shared: Arc<Shared>,
     /// Whether the client has a TLS certificate. The meaning of an alert depends on it.
     has_certificate: bool,
@@ -511,7 +511,7 @@ impl MonitoredStream {
     fn poll_writing<T>(
         &mut self,
         cx: &mut Context<'_>,
-        write: impl FnOnce(Pin<&mut Stream>, &mut Context<'_>) -> Poll<io::Result<T>>,
+        write: impl FnOnce(Pin<&mut DialedStream>, &mut Context<'_>) -> Poll<io::Result<T>>,
     ) -> Poll<io::Result<T>> {
         let written = ready!(write(Pin::new(&mut self.stream), cx));
         if written.is_err() && self.shared.last_read().is_none() {
@@ -598,9 +598,9 @@ mod tests {
     use super::*;
 
     /// Returns why `open` fails. The first write to a Unix socket fails if the peer has closed it.
-    async fn failure(stream: Stream) -> Cause {
+    async fn failure(stream: DialedStream) -> Cause {
         let minute = Duration::from_secs(60);
-        let times = Times { connect: minute, patience: minute, keepalive: None };
+        let times = ConnectionTimes { connect: minute, patience: minute, keepalive: None };
         open(stream, times, false).await.map(|(conn, _)| conn).unwrap_err()
     }
 
@@ -618,7 +618,7 @@ mod tests {
             let (client, mut server) = UnixStream::pair().unwrap();
             server.write_all(reply).await.unwrap();
             drop(server);
-            assert_eq!(failure(Stream::Unix(client)).await, expected);
+            assert_eq!(failure(DialedStream::Unix(client)).await, expected);
         }
     }
 
@@ -640,11 +640,11 @@ mod tests {
         let (client, server) = UnixStream::pair().unwrap();
         let connector = TlsConnector::from(tls::probing().unwrap());
         let (client, server) = tokio::join!(
-            connector.connect("localhost".try_into().unwrap(), Stream::Unix(client)),
+            connector.connect("localhost".try_into().unwrap(), DialedStream::Unix(client)),
             TlsAcceptor::from(Arc::new(config)).accept(server),
         );
         server.unwrap_err();
-        let cause = failure(Stream::Tls(Box::new(client.unwrap()), true)).await;
+        let cause = failure(DialedStream::Tls(Box::new(client.unwrap()), true)).await;
         assert_eq!(cause, Cause::NoClientCertificate);
     }
 }

@@ -23,7 +23,7 @@ use super::blocking::run_on_thread;
 use super::channel::Dialing;
 use super::endpoint::{Endpoint, Target};
 use super::tls::{self, io_text};
-use crate::base::container::{Address, Guess, Route};
+use crate::base::container::{ContainerAddress, Guess, WorkloadRoute};
 use crate::client::error::Cause;
 
 /// How long to wait for one of a host's addresses before also dialing the next.
@@ -34,13 +34,13 @@ const NEXT_ADDRESS_DELAY: Duration = Duration::from_millis(300);
 const ROUTED_CONNECT_TIMEOUT: Duration = Duration::from_secs(3);
 
 #[derive(Debug)]
-pub(crate) enum Stream {
+pub(crate) enum DialedStream {
     Tcp(TcpStream),
     Unix(UnixStream),
     /// A tunnel, and the addresses of the connection to its proxy.
     Tunnel(TokioIo<Upgraded>, Option<Peer>),
     /// A TLS stream, and whether the server requested a client certificate.
-    Tls(Box<TlsStream<Stream>>, bool),
+    Tls(Box<TlsStream<DialedStream>>, bool),
 }
 
 /// The two ends of a TCP connection.
@@ -54,7 +54,7 @@ pub struct Peer {
     pub tls: bool,
 }
 
-impl Stream {
+impl DialedStream {
     /// Returns the addresses of the TCP connection, or `None` for a Unix socket.
     pub(crate) fn peer(&self) -> Option<Peer> {
         match self {
@@ -89,7 +89,7 @@ pub(crate) async fn dial(
     endpoint: &Endpoint,
     dialing: &Dialing,
     on_accept: impl FnOnce(),
-) -> Result<(Stream, Option<Guess>), Cause> {
+) -> Result<(DialedStream, Option<Guess>), Cause> {
     let trust = &dialing.trust;
     let limit = dialing.times.connect;
     let by = Instant::now() + limit;
@@ -129,7 +129,7 @@ pub(crate) async fn dial(
         },
         Ok(Ok(stream)) => match stream.get_ref().1.alpn_protocol() {
             Some(b"h2") => {
-                Ok((Stream::Tls(Box::new(stream), asked.load(Ordering::Relaxed)), guess))
+                Ok((DialedStream::Tls(Box::new(stream), asked.load(Ordering::Relaxed)), guess))
             }
             _ => Err(Cause::Tls("the server does not offer HTTP/2".to_owned())),
         },
@@ -137,7 +137,7 @@ pub(crate) async fn dial(
 }
 
 /// Like [`dial`], for a port that does not speak HTTP/2. The caller must limit the handshake's time.
-pub(crate) async fn dial_http1(endpoint: &Endpoint, dialing: &Dialing) -> Option<Stream> {
+pub(crate) async fn dial_http1(endpoint: &Endpoint, dialing: &Dialing) -> Option<DialedStream> {
     let limit = dialing.times.connect;
     let stream = socket(endpoint, dialing, Instant::now() + limit, limit).await.ok()?;
     if !endpoint.tls {
@@ -147,7 +147,7 @@ pub(crate) async fn dial_http1(endpoint: &Endpoint, dialing: &Dialing) -> Option
     Arc::make_mut(&mut settings).alpn_protocols.clear();
     let name = ServerName::try_from(endpoint.name.clone()).ok()?;
     let stream = TlsConnector::from(settings).connect(name, stream).await.ok()?;
-    Some(Stream::Tls(Box::new(stream), asked.load(Ordering::Relaxed)))
+    Some(DialedStream::Tls(Box::new(stream), asked.load(Ordering::Relaxed)))
 }
 
 /// Opens a connection without a TLS handshake. `limit` is the timeout that an error reports.
@@ -156,7 +156,7 @@ pub(crate) async fn socket(
     dialing: &Dialing,
     by: Instant,
     limit: Duration,
-) -> Result<Stream, Cause> {
+) -> Result<DialedStream, Cause> {
     if let Some(route) = dialing.route(endpoint) {
         return Ok(routed(route.clone(), by, limit).await?.0);
     }
@@ -164,28 +164,31 @@ pub(crate) async fn socket(
         Target::Bad(why) => Err(Cause::BadAddress(why.clone())),
         Target::Tcp { host, port } => {
             let Some(tunnel) = dialing.proxy.tunnel_to(host, *port)? else {
-                return tcp(host, *port, by, limit).await.map(Stream::Tcp);
+                return tcp(host, *port, by, limit).await.map(DialedStream::Tcp);
             };
             let socket = tcp(&tunnel.host, tunnel.port, by, limit).await;
             let socket = socket.map_err(|cause| tunnel.error(cause))?;
             let peer = tcp_peer(&socket);
             let stream = timeout_at(by, tunnel.open(socket)).await;
-            Ok(Stream::Tunnel(stream.map_err(|_| tunnel.error(Cause::Pending(limit)))??, peer))
+            Ok(DialedStream::Tunnel(
+                stream.map_err(|_| tunnel.error(Cause::Pending(limit)))??,
+                peer,
+            ))
         }
         Target::Unix(path) => {
             let socket = timeout_at(by, UnixStream::connect(path)).await;
             let socket = socket.map_err(|_| Cause::ConnectTimedOut(limit))?;
-            socket.map(Stream::Unix).map_err(|error| socket_cause(&error))
+            socket.map(DialedStream::Unix).map_err(|error| socket_cause(&error))
         }
     }
 }
 
 /// Connects to a container or a Pod.
 async fn routed(
-    route: Arc<Route>,
+    route: Arc<WorkloadRoute>,
     by: Instant,
     limit: Duration,
-) -> Result<(Stream, Option<Guess>), Cause> {
+) -> Result<(DialedStream, Option<Guess>), Cause> {
     let resolver = route.clone();
     let address = timeout_at(by, run_on_thread(move || resolver.address())).await;
     let address = address
@@ -193,7 +196,7 @@ async fn routed(
         .map_err(|error| socket_cause(&error))?
         .map_err(|error| Cause::Socket(error.to_string()))?;
     let limit = limit.min(ROUTED_CONNECT_TIMEOUT);
-    let Address { host, port, .. } = &address;
+    let ContainerAddress { host, port, .. } = &address;
     let stream = tcp(host, *port, by.min(Instant::now() + limit), limit).await;
     let stream = stream.map_err(|cause| match cause {
         Cause::Refused => cause,
@@ -206,7 +209,7 @@ async fn routed(
     let guess = timeout_at(by, run_on_thread(move || route.confirm(&address, client))).await;
     let guess =
         guess.map_err(|_| Cause::ConnectTimedOut(limit))?.map_err(|it| socket_cause(&it))?;
-    Ok((Stream::Tcp(stream), guess.map_err(Cause::Socket)?))
+    Ok((DialedStream::Tcp(stream), guess.map_err(Cause::Socket)?))
 }
 
 /// Returns whether an endpoint answers a plaintext HTTP/2 preface with a SETTINGS frame.
@@ -305,7 +308,7 @@ fn handshake_cause(error: &io::Error, has_certificate: bool) -> Cause {
     })
 }
 
-impl AsyncRead for Stream {
+impl AsyncRead for DialedStream {
     fn poll_read(
         self: Pin<&mut Self>,
         cx: &mut Context<'_>,
@@ -320,7 +323,7 @@ impl AsyncRead for Stream {
     }
 }
 
-impl AsyncWrite for Stream {
+impl AsyncWrite for DialedStream {
     fn poll_write(
         self: Pin<&mut Self>,
         cx: &mut Context<'_>,

@@ -21,29 +21,29 @@ use crate::client::error::{Cause, ConfigError};
 use crate::pb::redact::debug_only;
 
 /// One client's TLS configuration, cached while its files are unchanged.
-pub(crate) struct Trust {
+pub(crate) struct TlsCache {
     options: Tls,
     /// The PEM data for which `options` names no file.
-    in_memory: Files,
-    cache: Mutex<Option<(Files, Arc<ClientConfig>)>>,
+    in_memory: PemFiles,
+    cache: Mutex<Option<(PemFiles, Arc<ClientConfig>)>>,
 }
 
 // The cached configuration holds the private key and session tickets.
-debug_only!(Trust: options);
+debug_only!(TlsCache: options);
 
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
-pub(crate) struct Files {
+pub(crate) struct PemFiles {
     pub(crate) ca: Option<PemFile>,
     pub(crate) cert: Option<PemFile>,
     pub(crate) key: Option<PemFile>,
 }
 
-impl Trust {
+impl TlsCache {
     pub(crate) fn new(options: Tls) -> Self {
-        Self::with_pem(options, Files::default())
+        Self::with_pem(options, PemFiles::default())
     }
 
-    pub(crate) fn with_pem(options: Tls, in_memory: Files) -> Self {
+    pub(crate) fn with_pem(options: Tls, in_memory: PemFiles) -> Self {
         Self { options, in_memory, cache: Mutex::new(None) }
     }
 
@@ -94,7 +94,7 @@ impl Trust {
         Ok(config)
     }
 
-    fn build(&self, files: &Files) -> Result<ClientConfig, tls::Error> {
+    fn build(&self, files: &PemFiles) -> Result<ClientConfig, tls::Error> {
         let verifier = if self.options.skip_verify {
             ServerVerifier::Insecure
         } else {
@@ -143,7 +143,7 @@ impl ResolvesClientCert for RequestRecorder {
 
 /// Returns a configuration for probing whether a server uses TLS. It verifies no certificate.
 pub(crate) fn probing() -> Result<Arc<ClientConfig>, ConfigError> {
-    Trust::new(Tls { skip_verify: true, ..Tls::default() }).settings()
+    TlsCache::new(Tls { skip_verify: true, ..Tls::default() }).settings()
 }
 
 fn config_error(error: tls::Error) -> ConfigError {

@@ -11,8 +11,8 @@ use futures_util::future::BoxFuture;
 use tokio::time::{Instant, sleep_until};
 
 use crate::client::choice::revision_read;
-use crate::client::state::core::{Core, Options};
-use crate::client::{Client, Error, History};
+use crate::client::state::core::{Core, HandleOptions};
+use crate::client::{Client, ClusterHistory, Error};
 use crate::pb::etcdserverpb::{RangeRequest, WatchResponse};
 
 const INTERVAL: Duration = Duration::from_secs(10);
@@ -22,20 +22,20 @@ const READ_TIMEOUT: Duration = Duration::from_secs(5);
 pub(super) struct Audit {
     /// `None` if the check is off.
     core: Option<Weak<Core>>,
-    options: Options,
-    history: History,
+    options: HandleOptions,
+    history: ClusterHistory,
     due: Instant,
     /// The future is stored here so that it survives when `failure` is canceled.
     reading: Option<BoxFuture<'static, Result<(), Error>>>,
 }
 
 impl Audit {
-    pub(super) fn new(core: &Weak<Core>, options: &Options) -> Self {
+    pub(super) fn new(core: &Weak<Core>, options: &HandleOptions) -> Self {
         let is_enabled = core.upgrade().is_some_and(|core| core.detects_restores);
         Self {
             core: is_enabled.then(|| core.clone()),
-            options: Options { timeout: Some(READ_TIMEOUT), ..options.clone() },
-            history: History::default(),
+            options: HandleOptions { timeout: Some(READ_TIMEOUT), ..options.clone() },
+            history: ClusterHistory::default(),
             due: Instant::now() + INTERVAL,
             reading: None,
         }
@@ -43,7 +43,7 @@ impl Audit {
 
     /// Forgets the history, once no watch follows it.
     pub(super) fn reset(&mut self) {
-        self.history = History::default();
+        self.history = ClusterHistory::default();
         self.reading = None;
         self.due = Instant::now() + INTERVAL;
     }
@@ -88,7 +88,7 @@ impl Audit {
     }
 }
 
-async fn read(client: Client, key: Bytes, mut history: History) -> Result<(), Error> {
+async fn read(client: Client, key: Bytes, mut history: ClusterHistory) -> Result<(), Error> {
     let any = revision_read();
     let request = if key.is_empty() { any } else { RangeRequest { key, ..any } };
     // The stream itself deals with an outage.

@@ -33,13 +33,13 @@ use super::progress::ProgressOrder;
 use super::track::Track;
 use super::{Gauge, WatchError};
 use crate::client::error::{Code, Error, Status};
-use crate::client::grpc::duplex::{Duplex, Opening};
+use crate::client::grpc::duplex::{Duplex, PendingDuplex};
 use crate::client::grpc::error::AttemptError;
 use crate::client::layers::round_robin::demote_unfit;
 use crate::client::rpc::rpc_errors;
-use crate::client::state::core::{Core, Options};
+use crate::client::state::core::{Core, HandleOptions};
 use crate::client::state::login::{MAX_LOGIN_ATTEMPTS, Token};
-use crate::client::transport::conn::Health;
+use crate::client::transport::conn::ConnectionHealth;
 use crate::pb::etcdserverpb::watch_request::RequestUnion;
 use crate::pb::etcdserverpb::{
     WatchCancelRequest, WatchCreateRequest, WatchProgressRequest, WatchRequest, WatchResponse,
@@ -89,7 +89,7 @@ enum State {
 
 pub(super) struct Hub {
     core: Weak<Core>,
-    options: Options,
+    options: HandleOptions,
     commands: mpsc::UnboundedReceiver<Command>,
     watches: BTreeMap<u64, Watch>,
     stream: Option<Duplex<WatchRequest>>,
@@ -105,7 +105,7 @@ pub(super) struct Hub {
     echoes: Option<bool>,
     /// A stream that is being opened. The future is stored here so that it survives when a command
     /// interrupts `step`.
-    opening: Option<Opening<WatchRequest>>,
+    opening: Option<PendingDuplex<WatchRequest>>,
     ids: HashMap<i64, u64>,
     breaks: u32,
     logins: u32,
@@ -132,7 +132,7 @@ enum Step {
 impl Hub {
     pub(super) fn new(
         core: Weak<Core>,
-        options: Options,
+        options: HandleOptions,
         commands: mpsc::UnboundedReceiver<Command>,
     ) -> Self {
         Self {
@@ -218,7 +218,7 @@ impl Hub {
     }
 
     /// Opens a stream after the backoff. Returns `None` if the client was dropped.
-    fn open(&self) -> Option<Opening<WatchRequest>> {
+    fn open(&self) -> Option<PendingDuplex<WatchRequest>> {
         const MAX_DELAY: Duration = Duration::from_secs(1);
         let core = self.core.upgrade()?;
         let old = self.log_in.then(|| self.used.clone());
@@ -345,7 +345,7 @@ impl Hub {
     }
 
     fn opened(&mut self, stream: Duplex<WatchRequest>) {
-        self.was_suspect = stream.stub.conn.health() == Health::Suspect;
+        self.was_suspect = stream.stub.conn.health() == ConnectionHealth::Suspect;
         self.used = stream.stub.token.clone();
         self.log_in = false;
         self.stream = Some(self.adapt_to_replay(stream));

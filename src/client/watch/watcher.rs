@@ -16,7 +16,7 @@ use super::hub::{Command, Hub};
 use super::track::Track;
 use crate::client::Client;
 use crate::client::error::{Error, Status};
-use crate::client::state::core::{Core, Options};
+use crate::client::state::core::{Core, HandleOptions};
 use crate::pb::etcdserverpb::{RangeRequest, WatchCreateRequest, WatchResponse};
 
 /// Why a watch ended.
@@ -230,11 +230,11 @@ impl Client {
 
     /// Starts a hub, which runs until the last sender is dropped.
     fn spawn_hub(&self, leader: bool) -> mpsc::UnboundedSender<Command> {
-        let options = Options {
+        let options = HandleOptions {
             endpoint: self.options.endpoint.clone(),
             require_leader: Some(leader),
             wait_for_ready: Some(false),
-            ..Options::default()
+            ..HandleOptions::default()
         };
         let (sender, commands) = mpsc::unbounded_channel();
         let hub = Hub::new(Arc::downgrade(&self.core), options, commands);

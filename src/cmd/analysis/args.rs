@@ -6,8 +6,8 @@ use std::path::Path;
 
 use crate::base::diagnostic::Diagnostic;
 use crate::cmd::selection::SelectorArgs;
-use crate::keys::analysis::{Grouping, Query};
-use crate::keys::kubernetes::{Decoder, Keyring};
+use crate::keys::analysis::{Grouping, UsageQuery};
+use crate::keys::kubernetes::{EncryptionKeyring, ObjectDecoder};
 
 const PREFIX_ONLY: &str = "--depth and --delimiter apply only to --by prefix";
 
@@ -35,7 +35,7 @@ impl QueryArgs {
         &self,
         args: &[OsString],
         inputs: usize,
-    ) -> Result<(Query, Vec<OsString>), Diagnostic> {
+    ) -> Result<(UsageQuery, Vec<OsString>), Diagnostic> {
         self.query_by(&self.by, args, inputs)
     }
 
@@ -43,7 +43,7 @@ impl QueryArgs {
     pub(crate) fn query_of_wal(
         &self,
         args: &[OsString],
-    ) -> Result<(Query, Vec<OsString>), Diagnostic> {
+    ) -> Result<(UsageQuery, Vec<OsString>), Diagnostic> {
         match self.by.as_str() {
             "user" if self.depth.is_some() || self.delimiter != "/" => Err(PREFIX_ONLY.into()),
             "user" => self.query_by("prefix", args, 1),
@@ -64,7 +64,7 @@ impl QueryArgs {
         by: &str,
         args: &[OsString],
         inputs: usize,
-    ) -> Result<(Query, Vec<OsString>), Diagnostic> {
+    ) -> Result<(UsageQuery, Vec<OsString>), Diagnostic> {
         let (selector, files) = self.keys.needing_root(by != "prefix").with_inputs(args, inputs)?;
         let grouping = match by {
             "prefix" => Grouping::Prefix {
@@ -91,7 +91,7 @@ impl QueryArgs {
             }
         };
         let limit = if self.limit == 0 { usize::MAX } else { self.limit };
-        Ok((Query { selector, grouping, limit }, files))
+        Ok((UsageQuery { selector, grouping, limit }, files))
     }
 }
 
@@ -111,7 +111,8 @@ pub(crate) fn check_revision(flag: Option<i64>) -> Result<i64, String> {
 }
 
 /// Returns a decoder with the keys of `--encryption-config`.
-pub(crate) fn load_decoder(config: Option<&Path>) -> Result<Decoder, String> {
-    let keyring = config.map(Keyring::load).transpose().map_err(|error| error.to_string())?;
-    Ok(Decoder::new(keyring.unwrap_or_default()))
+pub(crate) fn load_decoder(config: Option<&Path>) -> Result<ObjectDecoder, String> {
+    let keyring =
+        config.map(EncryptionKeyring::load).transpose().map_err(|error| error.to_string())?;
+    Ok(ObjectDecoder::new(keyring.unwrap_or_default()))
 }

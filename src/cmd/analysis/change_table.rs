@@ -7,7 +7,7 @@ use unicode_width::{UnicodeWidthChar, UnicodeWidthStr};
 use super::escape;
 use crate::cmd::output::{Color, fit, humanize, single_line};
 use crate::keys::analysis::decode_under;
-use crate::keys::kubernetes::{Decoder, Keyring, Root};
+use crate::keys::kubernetes::{EncryptionKeyring, KubernetesRoot, ObjectDecoder};
 use crate::pb::mvccpb::{Event, KeyValue, event::EventType};
 
 /// A longer key is printed in full, but does not widen the column.
@@ -18,8 +18,8 @@ const VALUE_WIDTH: usize = 40;
 const MIN_VALUE_WIDTH: usize = 8;
 
 pub(crate) struct ChangeTable {
-    root: Root,
-    decoder: Decoder,
+    root: KubernetesRoot,
+    decoder: ObjectDecoder,
     revision_width: usize,
     key_width: usize,
     terminal_width: Option<usize>,
@@ -29,10 +29,10 @@ pub(crate) struct ChangeTable {
 impl ChangeTable {
     pub(crate) const NO_HEX: &str = "--hex cannot be used with -w table";
 
-    pub(crate) fn new(root: &Root) -> Self {
+    pub(crate) fn new(root: &KubernetesRoot) -> Self {
         Self {
             root: root.clone(),
-            decoder: Decoder::new(Keyring::default()),
+            decoder: ObjectDecoder::new(EncryptionKeyring::default()),
             revision_width: "REVISION".len(),
             key_width: "KEY".len(),
             terminal_width: fit::terminal_width(),
@@ -41,7 +41,7 @@ impl ChangeTable {
     }
 
     /// Leaves room for keys that are not known yet.
-    pub(crate) fn streaming(root: &Root) -> Self {
+    pub(crate) fn streaming(root: &KubernetesRoot) -> Self {
         Self { key_width: 24, ..Self::new(root) }
     }
 

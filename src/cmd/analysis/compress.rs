@@ -3,7 +3,7 @@
 use std::io::{self, Write};
 use std::path::Path;
 
-use crate::client::snapshot::{Compression, Encoder};
+use crate::client::snapshot::{Compression, SnapshotEncoder};
 use crate::cmd::output::warn;
 
 /// Parses `--compress`. If `warns` is set, a misleading extension of `path` gets a warning.
@@ -37,13 +37,13 @@ pub(crate) fn choose_compression(
 
 /// A writer whose output is complete only after [`Compressor::finish`].
 pub(super) struct Compressor<'a> {
-    encoder: Encoder,
+    encoder: SnapshotEncoder,
     out: &'a mut dyn Write,
 }
 
 impl<'a> Compressor<'a> {
     pub(super) fn new(compression: Compression, out: &'a mut dyn Write) -> io::Result<Self> {
-        Ok(Self { encoder: Encoder::new(Some(compression))?, out })
+        Ok(Self { encoder: SnapshotEncoder::new(Some(compression))?, out })
     }
 
     pub(super) fn finish(mut self) -> io::Result<()> {

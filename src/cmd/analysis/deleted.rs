@@ -6,10 +6,12 @@ use std::io::{self, Write};
 use bytes::Bytes;
 
 use super::{KubernetesPrinter, count, escape};
-use crate::cmd::output::{Format, OutputOptions, Show, ShowError, json, kv, warn, write_note};
+use crate::cmd::output::{
+    OutputFormat, OutputOptions, Show, ShowError, json, kv, warn, write_note,
+};
 use crate::inspect::GetRequest;
 use crate::inspect::analysis::{DeletedKey, DeletedKeys};
-use crate::keys::analysis::Selector;
+use crate::keys::analysis::KeySelector;
 use crate::pb::mvccpb::KeyValue;
 
 pub(crate) fn warn_compacted<R>(found: &DeletedKeys<R>, compacted: i64) {
@@ -25,7 +27,7 @@ pub(crate) fn warn_compacted<R>(found: &DeletedKeys<R>, compacted: i64) {
 
 /// Returns whether `deleted` has every exact key. If it has other keys, each missing one is named.
 pub(crate) fn has_exact_keys<K: AsRef<[u8]>>(
-    selector: &Selector,
+    selector: &KeySelector,
     deleted: impl IntoIterator<Item = K>,
 ) -> bool {
     let mut missing = BTreeSet::from_iter(selector.exact_keys().iter().map(Vec::as_slice));
@@ -130,7 +132,7 @@ impl<R> Show for DeletedView<'_, R> {
                 })
             })?;
             // If there is no key, NDJSON would print the other fields as a record.
-            if output.format == Format::Ndjson && !self.request.count_only {
+            if output.format == OutputFormat::Ndjson && !self.request.count_only {
                 return Ok(());
             }
             object.flag("more", self.found.more)?;

@@ -8,16 +8,16 @@ use serde_json::{Value, json};
 use super::{ChecksumArgs, KubernetesArgs, KubernetesPrinter, SummaryFormat, escape};
 use crate::cmd::Exit;
 use crate::cmd::output::diff::{color_of, write_marked};
-use crate::cmd::output::{Color, Format, warn, write_note, write_stderr_line, yaml};
+use crate::cmd::output::{Color, OutputFormat, warn, write_note, write_stderr_line, yaml};
 use crate::cmd::selection::SelectorArgs;
 use crate::inspect::analysis::Divergence;
 use crate::keys::analysis::json::member;
 use crate::keys::analysis::{
-    DiffTotals, Fetch, NO_PROGRESS, OnProgress, Selector, Source, SourceError, Stream, Unmatched,
-    differences,
+    DiffTotals, Fetch, KeySelector, KeySource, NO_PROGRESS, OnProgress, SourceError, SourceStream,
+    Unmatched, differences,
 };
 use crate::keys::key_file::seed::Verify;
-use crate::keys::kubernetes::Root;
+use crate::keys::kubernetes::KubernetesRoot;
 use crate::pb::mvccpb::KeyValue;
 
 /// How many of the differences that `--removed` ignores it names.
@@ -77,7 +77,7 @@ impl DiffFlags {
     /// Checks the flags.
     pub(crate) fn printer(
         &self,
-        root: &Root,
+        root: &KubernetesRoot,
         format: SummaryFormat,
     ) -> Result<DiffPrinter<'_>, String> {
         if self.revisions().iter().any(|revision| *revision < 0) {
@@ -92,7 +92,8 @@ impl DiffFlags {
         if !self.values {
             return Ok(DiffPrinter { flags: self, values: None });
         }
-        let printer = self.kubernetes.printer(Format::Yaml).map_err(|error| error.to_string())?;
+        let printer =
+            self.kubernetes.printer(OutputFormat::Yaml).map_err(|error| error.to_string())?;
         let is_on_screen = format == SummaryFormat::Text && io::stdout().is_terminal();
         let printer = printer.under(root).hiding_managed_fields(is_on_screen);
         Ok(DiffPrinter { flags: self, values: Some(printer) })
@@ -102,11 +103,11 @@ impl DiffFlags {
 /// A key that differs, as it is in A and in B.
 type Sides = [Option<KeyValue>; 2];
 
-pub(crate) struct Comparison<'a> {
+pub(crate) struct KeyComparison<'a> {
     /// 0 for a key file that has no revision.
     pub(crate) revisions: [i64; 2],
     /// In key order. There can be millions, so they are printed as they are read.
-    pub(crate) changes: Stream<'a, Sides>,
+    pub(crate) changes: SourceStream<'a, Sides>,
     /// `None` if the changes have yet to be counted.
     pub(crate) totals: Option<DiffTotals>,
     /// `None` unless two files are compared.
@@ -139,8 +140,8 @@ impl DiffPrinter<'_> {
     /// Compares two sources and prints the result. `progress` follows B.
     pub(crate) fn compare(
         &self,
-        [a, b]: [&dyn Source; 2],
-        selector: &Selector,
+        [a, b]: [&dyn KeySource; 2],
+        selector: &KeySelector,
         progress: OnProgress<'_>,
         format: SummaryFormat,
         out: &mut dyn Write,
@@ -167,7 +168,7 @@ impl DiffPrinter<'_> {
             )));
         }
         let changes = differences(Box::new(old), Box::new(new), [0, 0], self.flags.strict);
-        let found = Comparison { revisions, changes, totals: None, divergence: None };
+        let found = KeyComparison { revisions, changes, totals: None, divergence: None };
         let exit = self.write(found, format, out)?;
         warn_if_unmatched(&unmatched.borrow());
         Ok(exit)
@@ -176,19 +177,19 @@ impl DiffPrinter<'_> {
     /// Compares the keys below one prefix of A with those below another prefix of B.
     pub(crate) fn compare_prefixes(
         &self,
-        [a, b]: [&dyn Source; 2],
+        [a, b]: [&dyn KeySource; 2],
         prefixes: [&[u8]; 2],
         progress: OnProgress<'_>,
         format: SummaryFormat,
         out: &mut dyn Write,
     ) -> Result<Exit, SourceError> {
-        let selectors = prefixes.map(Selector::prefix);
+        let selectors = prefixes.map(KeySelector::prefix);
         let mut old = a.scan(&selectors[0], Fetch::Values, NO_PROGRESS)?.peekable();
         let mut new = b.scan(&selectors[1], Fetch::Values, progress)?.peekable();
         let are_empty = [old.peek().is_none(), new.peek().is_none()];
         let changes = differences(Box::new(old), Box::new(new), prefixes.map(<[u8]>::len), false);
         let revisions = [a.revision(), b.revision()];
-        let found = Comparison { revisions, changes, totals: None, divergence: None };
+        let found = KeyComparison { revisions, changes, totals: None, divergence: None };
         let exit = self.write(found, format, out)?;
         for (selector, _) in selectors.iter().zip(are_empty).filter(|(_, is_empty)| *is_empty) {
             warn(format_args!("no key matches the {selector}"));
@@ -199,7 +200,7 @@ impl DiffPrinter<'_> {
     /// Prints the comparison, and returns the exit code for it.
     pub(crate) fn write(
         &self,
-        mut found: Comparison<'_>,
+        mut found: KeyComparison<'_>,
         format: SummaryFormat,
         out: &mut dyn Write,
     ) -> Result<Exit, SourceError> {
@@ -226,7 +227,7 @@ impl DiffPrinter<'_> {
     /// Calls `write` for each change that is listed, and returns the totals.
     fn list(
         &self,
-        found: &mut Comparison<'_>,
+        found: &mut KeyComparison<'_>,
         write: &mut dyn FnMut(&Sides) -> io::Result<()>,
     ) -> Result<DiffTotals, SourceError> {
         let mut totals = DiffTotals::default();
@@ -263,7 +264,7 @@ impl DiffPrinter<'_> {
 
     fn write_text(
         &self,
-        found: &mut Comparison<'_>,
+        found: &mut KeyComparison<'_>,
         out: &mut dyn Write,
     ) -> Result<DiffTotals, SourceError> {
         let totals = self.list(found, &mut |sides| {
@@ -323,7 +324,7 @@ impl DiffPrinter<'_> {
     /// The totals come before the changes if they are known by then.
     fn write_json(
         &self,
-        found: &mut Comparison<'_>,
+        found: &mut KeyComparison<'_>,
         out: &mut dyn Write,
     ) -> Result<DiffTotals, SourceError> {
         let members = |DiffTotals { added, removed, changed }| {

@@ -14,14 +14,15 @@ use super::{
 use crate::base::diagnostic::Diagnostic;
 use crate::client::snapshot::Compression;
 use crate::cmd::output::{warn, write_hint};
-use crate::cmd::selection::{Keys, Positional, SelectionError, SelectorArgs};
+use crate::cmd::selection::{CandidateKeys, Positional, SelectionError, SelectorArgs};
 use crate::cmd::{Error, Mode, Progress};
 use crate::keys::analysis::{
-    Choice, Deletions, Fetch, NO_PROGRESS, ObjectFilter, Selector, Source, SourceError, undelete,
+    ChosenValue, Deletions, Fetch, KeySelector, KeySource, NO_PROGRESS, ObjectFilter, SourceError,
+    undelete,
 };
-use crate::keys::key_file::export::{ExportSummary, Extent, LeaseTtls, SIGNATURE, Writer};
+use crate::keys::key_file::export::{ExportSummary, ExportWriter, Extent, LeaseTtls, SIGNATURE};
 use crate::keys::key_file::seed::MapWriter;
-use crate::keys::kubernetes::Decoder;
+use crate::keys::kubernetes::ObjectDecoder;
 use crate::pb::mvccpb::KeyValue;
 
 /// How many missing keys are looked up in the history for a hint.
@@ -125,12 +126,12 @@ fn has_yaml_name(path: &Path) -> bool {
 #[derive(Debug)]
 pub(crate) struct Export<'a> {
     flags: &'a ExportFlags,
-    pub(crate) selector: Selector,
+    pub(crate) selector: KeySelector,
     pub(crate) revision: i64,
     /// The keys for which the source is complete.
     pub(crate) of_source: Extent,
     force: bool,
-    decoder: Decoder,
+    decoder: ObjectDecoder,
     compression: Option<Compression>,
 }
 
@@ -141,7 +142,7 @@ struct Findings {
     /// The exact keys that have not been found.
     missing: BTreeSet<Vec<u8>>,
     /// The prefixes, namespaces and resources in which no key was found.
-    unmatched: Vec<Selector>,
+    unmatched: Vec<KeySelector>,
     compacted: u64,
     /// The leased keys that a map leaves out by default.
     leased: Tally,
@@ -155,14 +156,14 @@ struct Findings {
 impl Export<'_> {
     pub(crate) fn run(
         &self,
-        source: &dyn Source,
+        source: &dyn KeySource,
         format: SummaryFormat,
         stdout: &mut dyn Write,
     ) -> Result<ExportSummary, TaskError> {
         // A live key also shows that an exclusion is spelled right, and needs no history.
-        let mut keys = vec![Keys::Live(source)];
+        let mut keys = vec![CandidateKeys::Live(source)];
         if self.flags.deleted {
-            keys.push(Keys::Deleted(source));
+            keys.push(CandidateKeys::Deleted(source));
         }
         self.flags.keys.patterns.check(&self.selector, &keys)?.reject()?;
         let fill = |write_key: WriteKey<'_>, findings: &mut Findings| {
@@ -201,11 +202,11 @@ impl Export<'_> {
         !is_skipped
     }
 
-    /// Exports deleted keys that do not come from a [`Source`]. `all` has the excluded ones too.
+    /// Exports deleted keys that do not come from a [`KeySource`]. `all` has the excluded ones too.
     pub(crate) fn run_deleted(
         &self,
         deletions: Deletions<'_>,
-        all: Keys<'_>,
+        all: CandidateKeys<'_>,
         revision: i64,
         lease_ttls: LeaseTtls<'_>,
         format: SummaryFormat,
@@ -307,7 +308,7 @@ impl Export<'_> {
         } else {
             self.of_source.clone().narrowed_to(&self.selector)
         };
-        let mut writer = Writer::begin(out, revision, extent, lease_ttls)?;
+        let mut writer = ExportWriter::begin(out, revision, extent, lease_ttls)?;
         fill(&mut |pair, deleted, unproven| writer.key(pair, deleted, unproven), &mut findings)?;
         writer.write_pending()?;
         // A failure leaves out the end record, so that an import in the same pipe fails too.
@@ -331,16 +332,16 @@ impl Export<'_> {
                 continue;
             }
             match choice {
-                Choice::Last => {}
-                Choice::Earlier => {
+                ChosenValue::Last => {}
+                ChosenValue::Earlier => {
                     findings.rewound.add("the last one has a deletionTimestamp", key);
                 }
-                Choice::Terminating => findings.terminating.add(
+                ChosenValue::Terminating => findings.terminating.add(
                     "no readable revision without a deletionTimestamp remains; use an older \
                      snapshot",
                     key,
                 ),
-                Choice::Unchecked(error) => findings.unchecked.add(error, key),
+                ChosenValue::Unchecked(error) => findings.unchecked.add(error, key),
             }
             if value.outcome_unknown {
                 findings.unproven.push(unknown_outcome(key));
@@ -354,14 +355,14 @@ impl Export<'_> {
     /// Finds the missing keys that the opposite setting of `--deleted` would export.
     fn hints(
         &self,
-        source: &dyn Source,
+        source: &dyn KeySource,
         missing: &BTreeSet<Vec<u8>>,
     ) -> Result<Vec<String>, SourceError> {
         if missing.is_empty() {
             return Ok(Vec::new());
         }
         let keys = missing.iter().take(MAX_HINTED_KEYS).cloned().collect();
-        let selector = Selector::new(Vec::new(), keys, ObjectFilter::default());
+        let selector = KeySelector::new(Vec::new(), keys, ObjectFilter::default());
         let hint = |key: &[u8], advice| format!("{} {advice} --deleted to export it", escape(key));
         if self.flags.deleted {
             let live = source.scan(&selector, Fetch::Keys, NO_PROGRESS)?;

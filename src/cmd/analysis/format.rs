@@ -5,7 +5,7 @@ use std::io::{self, Write};
 use serde::Serialize;
 
 pub(crate) use crate::cmd::output::printable_bytes as escape;
-use crate::cmd::output::{Format, yaml};
+use crate::cmd::output::{OutputFormat, yaml};
 
 /// The formats of a result that is not an etcd response.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -16,10 +16,10 @@ pub(crate) enum SummaryFormat {
 }
 
 impl SummaryFormat {
-    pub(crate) fn of(format: Format) -> Self {
+    pub(crate) fn of(format: OutputFormat) -> Self {
         match format {
-            Format::Json | Format::Ndjson => Self::Json,
-            Format::Yaml => Self::Yaml,
+            OutputFormat::Json | OutputFormat::Ndjson => Self::Json,
+            OutputFormat::Yaml => Self::Yaml,
             _ => Self::Text,
         }
     }

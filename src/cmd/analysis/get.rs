@@ -1,4 +1,4 @@
-//! Answers a `get` from a [`Source`], for a selection that one range request cannot express.
+//! Answers a `get` from a [`KeySource`], for a selection that one range request cannot express.
 
 use std::io::{self, IsTerminal, Write};
 use std::slice;
@@ -8,11 +8,11 @@ use bytes::Bytes;
 use super::KubernetesPrinter;
 use super::deleted::{DeletedView, has_exact_keys, warn_compacted};
 use crate::cmd::output::{OutputOptions, RangeWriter, ShowError, write_count, write_note};
-use crate::cmd::selection::Coverage;
+use crate::cmd::selection::SelectionCoverage;
 use crate::inspect::analysis::{DeletedKey, DeletedKeys, arrange};
 use crate::inspect::{GetRequest, Order, SortBy};
 use crate::keys::analysis::{
-    Fetch, NO_PROGRESS, Selector, Source, SourceError, Stream, sort_and_limit,
+    Fetch, KeySelector, KeySource, NO_PROGRESS, SourceError, SourceStream, sort_and_limit,
 };
 use crate::pb::etcdserverpb::ResponseHeader;
 use crate::pb::mvccpb::KeyValue;
@@ -22,7 +22,7 @@ pub(crate) const NO_KEY: &str = "no key matches";
 
 /// A read of the keys that are in both `selector` and `request`.
 pub(crate) struct Get<'a> {
-    pub(crate) selector: &'a Selector,
+    pub(crate) selector: &'a KeySelector,
     pub(crate) request: &'a GetRequest,
     pub(crate) header: ResponseHeader,
     pub(crate) output: OutputOptions,
@@ -35,14 +35,14 @@ impl Get<'_> {
     /// As in etcd, the count includes the keys that the limit and the revision filters remove.
     pub(crate) fn write_live(
         &self,
-        source: &dyn Source,
+        source: &dyn KeySource,
         out: &mut dyn Write,
     ) -> Result<bool, SourceError> {
         let request = self.request;
         let needs_values =
             !request.count_only && (!request.keys_only || request.sort_by == SortBy::Value);
         let fetch = if needs_values { Fetch::Values } else { Fetch::Keys };
-        let coverage = Coverage::new(self.selector);
+        let coverage = SelectionCoverage::new(self.selector);
         let descending = request.order == Order::Descending;
         let is_sorted = descending || request.sort_by != SortBy::Key;
         let limit = if request.limit > 0 { request.limit } else { i64::MAX };
@@ -55,7 +55,7 @@ impl Get<'_> {
         let mut count = 0;
         let mut passed = 0;
         let mut named = 0;
-        let mut pairs: Stream<'_, KeyValue> = Box::new(pairs.filter(|pair| {
+        let mut pairs: SourceStream<'_, KeyValue> = Box::new(pairs.filter(|pair| {
             let Ok(pair) = pair else { return true };
             if !request.keys.contain(&pair.key) {
                 return false;
@@ -103,7 +103,7 @@ impl Get<'_> {
     /// Reads all pairs, and prints them with `writer` or the Kubernetes printer, if there is one.
     fn write_pairs(
         &self,
-        pairs: Stream<'_, KeyValue>,
+        pairs: SourceStream<'_, KeyValue>,
         writer: Option<&mut RangeWriter>,
         out: &mut dyn Write,
     ) -> Result<(), SourceError> {
@@ -124,7 +124,7 @@ impl Get<'_> {
     /// Prints the deleted keys. Returns whether any was found, and every exact key.
     pub(crate) fn write_deleted(
         &self,
-        source: &dyn Source,
+        source: &dyn KeySource,
         out: &mut dyn Write,
     ) -> Result<bool, SourceError> {
         let Self { request, printer, .. } = *self;

@@ -13,13 +13,14 @@ use super::{KubernetesArgs, SummaryFormat, check_revision, escape, load_decoder}
 use crate::base::diagnostic::Diagnostic;
 use crate::cmd::formats::is_format;
 use crate::cmd::output::{Color, color, escape_controls, warn, write_note};
-use crate::cmd::selection::{Coverage, SelectorArgs};
+use crate::cmd::selection::{SelectionCoverage, SelectorArgs};
 use crate::cmd::{Exit, Mode, Progress};
 use crate::keys::analysis::json::member;
 use crate::keys::analysis::{
-    Fetch, Found, Limit, MatchOptions, Matcher, Selector, Source, SourceError, map_pairs,
+    Fetch, GrepMatcher, GrepMatches, KeySelector, KeySource, MatchOptions, SearchLimit,
+    SourceError, map_pairs,
 };
-use crate::keys::kubernetes::{DecodeError, Decoder};
+use crate::keys::kubernetes::{DecodeError, ObjectDecoder};
 use crate::pb::mvccpb::KeyValue;
 
 pub(crate) const GREP_HELP: &str = "Prints KEY:LINE for each matching line of a value, or KEY if only the key matches. A Kubernetes \
@@ -140,7 +141,7 @@ impl GrepFlags {
             decode_all: self.strict == Some(true),
             root: selector.root().clone(),
         };
-        let matcher = Matcher::new(&patterns, options)
+        let matcher = GrepMatcher::new(&patterns, options)
             .map_err(|error| Diagnostic::new(error).hint("pass -F to search for plain text"))?;
         let decoder = load_decoder(self.kubernetes.encryption_config.as_deref())?;
         Ok((
@@ -188,15 +189,15 @@ impl GrepFlags {
 #[derive(Debug)]
 pub(crate) struct Grep<'a> {
     flags: &'a GrepFlags,
-    pub(crate) selector: Selector,
+    pub(crate) selector: KeySelector,
     pub(crate) revision: i64,
-    matcher: Matcher,
-    decoder: Decoder,
+    matcher: GrepMatcher,
+    decoder: ObjectDecoder,
 }
 
 /// When the values are tested.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Filter {
+pub(crate) enum FilterStage {
     /// A file tests its values in place, and on several threads.
     InSource,
     AfterSource,
@@ -208,7 +209,7 @@ struct Searched {
     /// The result of the test, unless the source has done it.
     tested: Option<Verdict>,
     /// Why the printed lines are incomplete.
-    limit: Option<Limit>,
+    limit: Option<SearchLimit>,
     has_hidden: bool,
 }
 
@@ -216,22 +217,22 @@ struct Searched {
 struct Verdict {
     is_listed: bool,
     error: Option<DecodeError>,
-    limit: Option<Limit>,
+    limit: Option<SearchLimit>,
 }
 
 impl Grep<'_> {
     pub(crate) fn run(
         &self,
-        source: &dyn Source,
-        filter: Filter,
+        source: &dyn KeySource,
+        filter: FilterStage,
         format: SummaryFormat,
         out: &mut dyn Write,
     ) -> Result<Exit, SourceError> {
         let flags = self.flags;
         let unsearched = Mutex::new(Tally::default());
         let unfinished = Mutex::new(Tally::default());
-        let coverage = Coverage::new(&self.selector);
-        let add_unfinished = |limit: Option<Limit>, key: &[u8]| {
+        let coverage = SelectionCoverage::new(&self.selector);
+        let add_unfinished = |limit: Option<SearchLimit>, key: &[u8]| {
             if let Some(limit) = limit {
                 unfinished.lock().unwrap_or_else(PoisonError::into_inner).add(limit, key);
             }
@@ -251,8 +252,8 @@ impl Grep<'_> {
             Fetch::Keys
         } else {
             match filter {
-                Filter::InSource => Fetch::Matching(&accepts),
-                Filter::AfterSource => Fetch::Values,
+                FilterStage::InSource => Fetch::Matching(&accepts),
+                FilterStage::AfterSource => Fetch::Values,
             }
         };
         let is_tested = matches!(fetch, Fetch::Matching(_));
@@ -310,7 +311,7 @@ impl Grep<'_> {
     fn test(&self, key: &[u8], value: &[u8]) -> Verdict {
         let found = self.matcher.find_first(&self.decoder, key, value);
         let is_match = found.is_match();
-        let Found { error, limit, .. } = found;
+        let GrepMatches { error, limit, .. } = found;
         // A value that was not searched is not known to lack a match.
         let lacks_match = !is_match && error.is_none() && limit.is_none();
         let is_listed = if self.flags.invert_match { lacks_match } else { is_match };
@@ -354,7 +355,7 @@ impl Grep<'_> {
     fn write_key(
         &self,
         pair: &KeyValue,
-        found: Option<&Found>,
+        found: Option<&GrepMatches>,
         format: SummaryFormat,
         out: &mut dyn Write,
     ) -> io::Result<()> {

@@ -9,12 +9,12 @@ use super::{
 };
 use crate::base::diagnostic::Diagnostic;
 use crate::cmd::output::{
-    Color, Format, OutputOptions, Show, ShowError, diff, json, kv, warn, write_hint, write_note,
-    write_stderr_line,
+    Color, OutputFormat, OutputOptions, Show, ShowError, diff, json, kv, warn, write_hint,
+    write_note, write_stderr_line,
 };
 use crate::cmd::selection::{Positional, SelectorArgs};
-use crate::keys::analysis::{KeyHistory, Recent, Scope, Selector, SourceError};
-use crate::keys::kubernetes::{Decoder, Root};
+use crate::keys::analysis::{KeyHistory, KeyScope, KeySelector, Recent, SourceError};
+use crate::keys::kubernetes::{KubernetesRoot, ObjectDecoder};
 use crate::pb::mvccpb::{Event, KeyValue, event::EventType};
 
 #[derive(Debug, clap::Args)]
@@ -67,7 +67,10 @@ impl HistoryFlags {
     }
 
     /// Also returns the `inputs` files from the arguments.
-    pub(crate) fn selector(&self, inputs: usize) -> Result<(Selector, Vec<OsString>), Diagnostic> {
+    pub(crate) fn selector(
+        &self,
+        inputs: usize,
+    ) -> Result<(KeySelector, Vec<OsString>), Diagnostic> {
         if self.last == Some(0) || self.since_rev.is_some_and(|first| first < 1) {
             return Err("--last and --since-rev must be at least 1".into());
         }
@@ -83,7 +86,7 @@ impl HistoryFlags {
     /// Chooses how to print.
     pub(crate) fn style(
         &self,
-        selector: &Selector,
+        selector: &KeySelector,
         output: &OutputOptions,
     ) -> Result<HistoryStyle, String> {
         if self.kubernetes.is_set() && !can_decode(output) {
@@ -95,10 +98,10 @@ impl HistoryFlags {
     /// Like [`Self::style`] for `--who`, which decodes objects in every format.
     pub(crate) fn style_with_decoder(
         &self,
-        selector: &Selector,
+        selector: &KeySelector,
         output: &OutputOptions,
-    ) -> Result<(HistoryStyle, Decoder), String> {
-        if output.format.is_kubernetes() || output.format == Format::Table {
+    ) -> Result<(HistoryStyle, ObjectDecoder), String> {
+        if output.format.is_kubernetes() || output.format == OutputFormat::Table {
             return Err("--who needs the default format or -w json".into());
         }
         let decoder = load_decoder(self.kubernetes.encryption_config.as_deref())?;
@@ -107,7 +110,7 @@ impl HistoryFlags {
 
     fn choose_style(
         &self,
-        selector: &Selector,
+        selector: &KeySelector,
         output: &OutputOptions,
     ) -> Result<HistoryStyle, String> {
         if self.decode == Some(true) && !can_decode(output) {
@@ -115,15 +118,15 @@ impl HistoryFlags {
                 "--decode applies to the default format; use -w k8s-json for decoded JSON".into()
             );
         }
-        if output.format == Format::Table && self.diff {
+        if output.format == OutputFormat::Table && self.diff {
             return Err("--diff cannot be used with -w table".into());
         }
-        if output.format == Format::Table && output.hex {
+        if output.format == OutputFormat::Table && output.hex {
             return Err(ChangeTable::NO_HEX.into());
         }
         let as_events = output.format.is_kubernetes();
         let decodes = self.decode.unwrap_or(!output.hex || self.diff) || self.kubernetes.is_set();
-        let format = if as_events { output.format } else { Format::Yaml };
+        let format = if as_events { output.format } else { OutputFormat::Yaml };
         let printer = if as_events || decodes {
             Some(self.kubernetes.printer(format).map_err(|error| error.to_string())?)
         } else {
@@ -143,7 +146,7 @@ impl HistoryFlags {
             printer,
             root: selector.root().clone(),
             as_events,
-            names_keys: !matches!(selector.scopes(), [Scope::Key(_)]),
+            names_keys: !matches!(selector.scopes(), [KeyScope::Key(_)]),
             is_by_revision: self.is_by_revision(),
             empty_hint: empty_hint(selector, self.since_rev.is_some()),
         })
@@ -151,7 +154,7 @@ impl HistoryFlags {
 }
 
 /// Returns the hint for an exact key that may be meant as a glob or a prefix.
-fn empty_hint(selector: &Selector, is_since_revision: bool) -> Option<String> {
+fn empty_hint(selector: &KeySelector, is_since_revision: bool) -> Option<String> {
     let keys = selector.exact_keys();
     if let Some(hint) = keys.iter().find_map(|key| get_hints::glob_hint(key)) {
         return Some(hint);
@@ -162,7 +165,7 @@ fn empty_hint(selector: &Selector, is_since_revision: bool) -> Option<String> {
 }
 
 fn can_decode(output: &OutputOptions) -> bool {
-    output.format == Format::Simple || output.format.is_kubernetes()
+    output.format == OutputFormat::Simple || output.format.is_kubernetes()
 }
 
 #[derive(Debug)]
@@ -170,7 +173,7 @@ pub(crate) struct HistoryStyle {
     diff: bool,
     /// Decodes the values. Without it, they are printed as stored.
     printer: Option<KubernetesPrinter>,
-    root: Root,
+    root: KubernetesRoot,
     /// Whether `-w` names a Kubernetes format.
     as_events: bool,
     /// Whether several keys can be selected.
@@ -182,7 +185,7 @@ pub(crate) struct HistoryStyle {
 }
 
 /// A change that only the WAL has.
-pub(crate) struct Logged {
+pub(crate) struct WalOnlyChange {
     pub(crate) index: u64,
     pub(crate) outcome_unknown: bool,
 }
@@ -191,7 +194,7 @@ pub(crate) struct Logged {
 pub(crate) struct HistoryView<'a> {
     pub(crate) history: KeyHistory<'a>,
     /// Looks up an event by its index. `None` if the WAL was not searched.
-    pub(crate) logged: Option<&'a dyn Fn(usize) -> Option<Logged>>,
+    pub(crate) logged: Option<&'a dyn Fn(usize) -> Option<WalOnlyChange>>,
     pub(crate) who: Option<&'a dyn FindWho>,
     pub(crate) style: &'a HistoryStyle,
     /// A member's database can be behind its WAL, and the WAL can have lost its end.
@@ -340,7 +343,8 @@ impl Show for HistoryView<'_> {
             if pair.lease != 0 {
                 write!(out, ", lease {:x}", pair.lease)?;
             }
-            if let Some(Logged { index, outcome_unknown }) = self.logged.and_then(|find| find(item))
+            if let Some(WalOnlyChange { index, outcome_unknown }) =
+                self.logged.and_then(|find| find(item))
             {
                 let mark = if outcome_unknown { ", outcome unknown" } else { "" };
                 write!(out, " (WAL entry {index}{mark})")?;

@@ -11,12 +11,13 @@ use serde_json::Value;
 
 use super::escape;
 use super::shorten::{describe_binary, shorten_text};
-use crate::cmd::output::{Format, diff, escape_controls, warn, yaml};
+use crate::cmd::output::{OutputFormat, diff, escape_controls, warn, yaml};
 use crate::cmd::parser;
 use crate::keys::analysis::json::member;
 use crate::keys::analysis::{decode_under, map_pairs};
 use crate::keys::kubernetes::{
-    ConfigError, DecodeError, Decoder, Keyring, Root, hide_managed_fields, mask_secret,
+    DecodeError, EncryptionConfigError, EncryptionKeyring, KubernetesRoot, ObjectDecoder,
+    hide_managed_fields, mask_secret,
 };
 use crate::pb::mvccpb::{Event, KeyValue, event::EventType};
 
@@ -46,12 +47,18 @@ impl KubernetesArgs {
 
     /// Loads the encryption configuration, if any, and returns a printer. It prints JSON for each
     /// of the JSON formats, and otherwise YAML.
-    pub(crate) fn printer(&self, format: Format) -> Result<KubernetesPrinter, ConfigError> {
-        let keyring = self.encryption_config.as_deref().map(Keyring::load).transpose()?;
+    pub(crate) fn printer(
+        &self,
+        format: OutputFormat,
+    ) -> Result<KubernetesPrinter, EncryptionConfigError> {
+        let keyring = self.encryption_config.as_deref().map(EncryptionKeyring::load).transpose()?;
         Ok(KubernetesPrinter {
-            decoder: Decoder::new(keyring.unwrap_or_default()).into(),
-            root: Root::default(),
-            is_json: matches!(format, Format::Json | Format::Ndjson | Format::K8sJson),
+            decoder: ObjectDecoder::new(keyring.unwrap_or_default()).into(),
+            root: KubernetesRoot::default(),
+            is_json: matches!(
+                format,
+                OutputFormat::Json | OutputFormat::Ndjson | OutputFormat::K8sJson
+            ),
             show_secrets: self.show_secrets,
             hides_managed_fields: false,
             shortens: false,
@@ -83,8 +90,8 @@ type Report<'a> = &'a mut dyn FnMut(Problem);
 /// Prints decoded objects. Each distinct decoding problem is reported once on stderr.
 #[derive(Debug)]
 pub(crate) struct KubernetesPrinter {
-    decoder: Arc<Decoder>,
-    root: Root,
+    decoder: Arc<ObjectDecoder>,
+    root: KubernetesRoot,
     is_json: bool,
     show_secrets: bool,
     hides_managed_fields: bool,
@@ -96,7 +103,7 @@ pub(crate) struct KubernetesPrinter {
 
 impl KubernetesPrinter {
     /// Sets the root under which a value that cannot be decoded may be a Secret.
-    pub(crate) fn under(self, root: &Root) -> Self {
+    pub(crate) fn under(self, root: &KubernetesRoot) -> Self {
         Self { root: root.clone(), ..self }
     }
 
@@ -116,7 +123,7 @@ impl KubernetesPrinter {
     }
 
     /// Returns the decoder, which neither masks nor warns.
-    pub(crate) fn decoder(&self) -> &Decoder {
+    pub(crate) fn decoder(&self) -> &ObjectDecoder {
         &self.decoder
     }
 
@@ -145,10 +152,10 @@ impl KubernetesPrinter {
 
     /// Returns a YAML printer that never writes to stderr.
     #[cfg(feature = "browse")]
-    pub(crate) fn quiet(decoder: Arc<Decoder>, show_secrets: bool) -> Self {
+    pub(crate) fn quiet(decoder: Arc<ObjectDecoder>, show_secrets: bool) -> Self {
         Self {
             decoder,
-            root: Root::default(),
+            root: KubernetesRoot::default(),
             is_json: false,
             show_secrets,
             hides_managed_fields: false,

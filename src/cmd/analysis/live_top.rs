@@ -4,14 +4,14 @@ use std::io::{self, Write};
 
 use serde_json::{Value, json};
 
-use super::tables::{self, Cell, Table};
+use super::tables::{self, AnalysisTable, Cell};
 use super::{SummaryFormat, count};
 use crate::cmd::output::humanize;
 use crate::cmd::selection::warn_empty;
 use crate::cmd::{Mode, Progress};
 use crate::keys::analysis::json::member;
 use crate::keys::analysis::{
-    Group, LargeKey, LeaseSpace, Query, Source, SourceError, UsageSummary, live_usage,
+    KeyGroup, KeySource, LargeKey, LeaseSpace, SourceError, UsageQuery, UsageSummary, live_usage,
 };
 use crate::pb::etcdserverpb::StatusResponse;
 
@@ -28,7 +28,7 @@ pub(crate) struct LiveTop {
 }
 
 impl LiveTop {
-    pub(crate) fn read(source: &dyn Source, query: &Query) -> Result<Self, SourceError> {
+    pub(crate) fn read(source: &dyn KeySource, query: &UsageQuery) -> Result<Self, SourceError> {
         let progress = Progress::start(Mode::Native, "reading keys");
         let (usage, most_rewritten) =
             live_usage(source, query, &|done, total| progress.update(done, total))?;
@@ -46,7 +46,7 @@ impl LiveTop {
 
 /// Uses the names of `ekutl top`, and leaves out the history figures, which are unknown.
 fn to_json(LiveTop { revision, status, leases, usage, most_rewritten }: &LiveTop) -> Value {
-    let groups = usage.groups.iter().map(|Group { name, totals }| {
+    let groups = usage.groups.iter().map(|KeyGroup { name, totals }| {
         let (field, name) = member("name", name);
         json!({field: name, "keys": totals.keys, "live_bytes": totals.live_bytes})
     });
@@ -81,10 +81,11 @@ fn write_text(top: &LiveTop, out: &mut dyn Write) -> io::Result<()> {
         let size = humanize(leases.estimated_bytes);
         writeln!(out, "Leases:    {size} in {}", count(leases.count, "lease"))?;
     }
-    let rows = usage.groups.iter().map(|Group { name, totals }| {
+    let rows = usage.groups.iter().map(|KeyGroup { name, totals }| {
         [Cell::name(name), Cell::Count(totals.keys), Cell::Bytes(totals.live_bytes)]
     });
-    let groups = Table::new(format!("Space by {}", usage.by), [usage.by, "keys", "live"], rows);
+    let groups =
+        AnalysisTable::new(format!("Space by {}", usage.by), [usage.by, "keys", "live"], rows);
     groups.out_of(usage.group_count).write(out)?;
     tables::live_keys("Largest keys", &usage.largest).write(out)?;
     tables::live_keys("Most rewritten keys", &top.most_rewritten).write(out)

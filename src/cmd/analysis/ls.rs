@@ -10,11 +10,11 @@ use super::tree::add_key;
 use super::{SummaryFormat, check_revision, escape};
 use crate::base::diagnostic::Diagnostic;
 use crate::cmd::output::fields::lease_hex;
-use crate::cmd::output::{Color, Format, humanize, table, write_hint};
+use crate::cmd::output::{Color, OutputFormat, humanize, table, write_hint};
 use crate::cmd::selection::{Positional, SelectorArgs, warn_empty};
 use crate::cmd::{Mode, Progress};
 use crate::keys::analysis::json::member;
-use crate::keys::analysis::{Fetch, KeyNode, KeyTree, Selector, Source, SourceError};
+use crate::keys::analysis::{Fetch, KeyNode, KeySelector, KeySource, KeyTree, SourceError};
 
 const PLAIN_PREFIX_HINT: &str = "`ls` takes a directory or a key, and `tree` takes any prefix; for \
                                  keys such as user:1, pass --delimiter :";
@@ -48,9 +48,9 @@ pub(crate) type TtlLookup<'a> = &'a dyn Fn(&[i64]) -> Result<Vec<Option<i64>>, S
 pub(crate) struct Ls<'a> {
     flags: &'a LsFlags,
     /// The selection as it was typed.
-    typed: Selector,
+    typed: KeySelector,
     /// The selection in which each prefix is a directory.
-    pub(crate) selector: Selector,
+    pub(crate) selector: KeySelector,
     pub(crate) revision: i64,
 }
 
@@ -110,14 +110,19 @@ impl LsFlags {
 }
 
 /// Selects other prefixes and keys with the filters of `selector`.
-fn narrowed_like(selector: &Selector, prefixes: Vec<Vec<u8>>, keys: Vec<Vec<u8>>) -> Selector {
-    Selector::new(prefixes, keys, selector.objects().clone()).matching(selector.patterns().clone())
+fn narrowed_like(
+    selector: &KeySelector,
+    prefixes: Vec<Vec<u8>>,
+    keys: Vec<Vec<u8>>,
+) -> KeySelector {
+    KeySelector::new(prefixes, keys, selector.objects().clone())
+        .matching(selector.patterns().clone())
 }
 
 impl<'a> Ls<'a> {
     pub(crate) fn read(
         &self,
-        source: &dyn Source,
+        source: &dyn KeySource,
         ttls: TtlLookup<'_>,
     ) -> Result<Listing<'a>, SourceError> {
         let exact_keys = self.typed.without_patterns().exact_keys();
@@ -132,7 +137,7 @@ impl<'a> Ls<'a> {
             let mut directory = self.read_directory(source, &name, &selector)?;
             // As with files, a name that is no directory lists itself.
             if directory.is_empty() && name != prefix && self.typed.contains(&prefix) {
-                directory = self.read_directory(source, &prefix, &Selector::key(&prefix))?;
+                directory = self.read_directory(source, &prefix, &KeySelector::key(&prefix))?;
             }
             if directory.is_empty() {
                 warn_empty(&selector);
@@ -143,7 +148,7 @@ impl<'a> Ls<'a> {
             directories.push(directory);
         }
         for key in self.typed.exact_keys() {
-            let selector = Selector::key(key);
+            let selector = KeySelector::key(key);
             let directory = self.read_directory(source, key, &selector)?;
             if directory.is_empty() {
                 warn_empty(&selector);
@@ -161,9 +166,9 @@ impl<'a> Ls<'a> {
     /// Reads the keys of `selector`, which all start with `name`.
     fn read_directory(
         &self,
-        source: &dyn Source,
+        source: &dyn KeySource,
         name: &[u8],
-        selector: &Selector,
+        selector: &KeySelector,
     ) -> Result<Directory, SourceError> {
         let depth = if self.flags.recursive { usize::MAX } else { 1 };
         let fetch = if self.flags.long { Fetch::Values } else { Fetch::Keys };
@@ -198,10 +203,12 @@ impl Directory {
 }
 
 impl Listing<'_> {
-    pub(crate) fn write(&self, format: Format, out: &mut dyn Write) -> io::Result<()> {
+    pub(crate) fn write(&self, format: OutputFormat, out: &mut dyn Write) -> io::Result<()> {
         match format {
-            Format::Ndjson => self.visit(&mut |entry| writeln!(out, "{}", self.to_json(&entry))),
-            Format::Json | Format::Yaml => {
+            OutputFormat::Ndjson => {
+                self.visit(&mut |entry| writeln!(out, "{}", self.to_json(&entry)))
+            }
+            OutputFormat::Json | OutputFormat::Yaml => {
                 let mut entries = Vec::new();
                 self.visit(&mut |entry| {
                     entries.push(self.to_json(&entry));

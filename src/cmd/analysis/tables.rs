@@ -5,7 +5,7 @@ use std::io::{self, Write};
 use super::escape;
 use crate::cmd::output::{humanize, table};
 use crate::inspect::analysis::KeyUsage;
-use crate::keys::analysis::{Churn, Group, LargeKey, Usage, Writes};
+use crate::keys::analysis::{Churn, KeyGroup, LargeKey, UsageTotals, WriteTotals};
 
 /// Longer names are shortened in tables. JSON output has them in full.
 const MAX_NAME_CHARS: usize = 300;
@@ -42,13 +42,13 @@ pub(crate) fn shorten(mut text: String, max_chars: usize) -> String {
 }
 
 #[derive(Debug)]
-pub(crate) struct Table {
+pub(crate) struct AnalysisTable {
     pub(crate) title: String,
     pub(crate) headings: Vec<&'static str>,
     pub(crate) rows: Vec<Vec<Cell>>,
 }
 
-impl Table {
+impl AnalysisTable {
     pub(crate) fn new<const N: usize>(
         title: impl Into<String>,
         headings: [&'static str; N],
@@ -76,8 +76,8 @@ impl Table {
     }
 }
 
-pub(crate) fn usage(by: &'static str, groups: &[Group<Usage>]) -> Table {
-    let rows = groups.iter().map(|Group { name, totals }| {
+pub(crate) fn usage(by: &'static str, groups: &[KeyGroup<UsageTotals>]) -> AnalysisTable {
+    let rows = groups.iter().map(|KeyGroup { name, totals }| {
         [
             Cell::name(name),
             Cell::Count(totals.keys),
@@ -88,17 +88,17 @@ pub(crate) fn usage(by: &'static str, groups: &[Group<Usage>]) -> Table {
         ]
     });
     let headings = [by, "keys", "live", "history", "revisions", "tombstones"];
-    Table::new(format!("Space by {by}"), headings, rows)
+    AnalysisTable::new(format!("Space by {by}"), headings, rows)
 }
 
-pub(crate) fn live_keys(title: &str, keys: &[LargeKey]) -> Table {
+pub(crate) fn live_keys(title: &str, keys: &[LargeKey]) -> AnalysisTable {
     let rows = keys.iter().map(|key| {
         [Cell::name(&key.key), Cell::Bytes(key.live_bytes), Cell::Count(key.version.unsigned_abs())]
     });
-    Table::new(title, ["key", "size", "version"], rows)
+    AnalysisTable::new(title, ["key", "size", "version"], rows)
 }
 
-pub(crate) fn rewritten(keys: &[KeyUsage]) -> Table {
+pub(crate) fn rewritten(keys: &[KeyUsage]) -> AnalysisTable {
     let rows = keys.iter().map(|KeyUsage { key, usage, .. }| {
         [
             Cell::name(key),
@@ -107,7 +107,7 @@ pub(crate) fn rewritten(keys: &[KeyUsage]) -> Table {
             Cell::Bytes(usage.history_bytes),
         ]
     });
-    Table::new("Most rewritten keys", ["key", "revisions", "live", "history"], rows)
+    AnalysisTable::new("Most rewritten keys", ["key", "revisions", "live", "history"], rows)
 }
 
 /// Writes the totals and tables of a write count. With `seconds`, it adds rates.
@@ -116,22 +116,22 @@ pub(crate) fn write_churn(
     seconds: Option<f64>,
     out: &mut dyn Write,
 ) -> io::Result<()> {
-    let Writes { puts, deletes, bytes } = churn.total;
+    let WriteTotals { puts, deletes, bytes } = churn.total;
     writeln!(out, "Puts:     {puts} ({})\nDeletes:  {deletes}", humanize(bytes))?;
-    let row = |name: &[u8], writes: Writes| churn_row(name, writes, seconds);
+    let row = |name: &[u8], writes: WriteTotals| churn_row(name, writes, seconds);
     let table = |by, rows| {
         let mut headings = vec![by, "puts", "deletes", "bytes"];
         if seconds.is_some() {
             headings.extend(["writes/s", "bytes/s"]);
         }
-        Table { title: format!("Writes by {by}"), headings, rows }
+        AnalysisTable { title: format!("Writes by {by}"), headings, rows }
     };
     let groups = churn.groups.iter().map(|group| row(&group.name, group.totals));
     table(churn.by, groups.collect()).out_of(churn.group_count).write(out)?;
     table("key", churn.keys.iter().map(|key| row(&key.key, key.writes)).collect()).write(out)
 }
 
-fn churn_row(name: &[u8], writes: Writes, seconds: Option<f64>) -> Vec<Cell> {
+fn churn_row(name: &[u8], writes: WriteTotals, seconds: Option<f64>) -> Vec<Cell> {
     let mut row = vec![
         Cell::name(name),
         Cell::Count(writes.puts),

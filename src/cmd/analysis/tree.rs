@@ -6,10 +6,10 @@ use std::os::unix::ffi::OsStrExt;
 
 use crate::base::diagnostic::Diagnostic;
 use crate::cmd::output::{Color, OutputOptions, Show, json, printable_bytes};
-use crate::cmd::selection::{Coverage, Positional, SelectorArgs};
+use crate::cmd::selection::{Positional, SelectionCoverage, SelectorArgs};
 use crate::cmd::{Mode, Progress};
 use crate::keys::analysis::{
-    AddedKey, Fetch, KeyNode, KeyTree, Scope, Selector, Source, SourceError,
+    AddedKey, Fetch, KeyNode, KeyScope, KeySelector, KeySource, KeyTree, SourceError,
 };
 
 #[derive(Debug, clap::Args)]
@@ -40,7 +40,10 @@ pub(crate) struct Tree {
 
 impl TreeFlags {
     /// Checks the flags. Also returns up to `inputs` files from the arguments.
-    pub(crate) fn selector(&self, inputs: usize) -> Result<(Selector, Vec<OsString>), Diagnostic> {
+    pub(crate) fn selector(
+        &self,
+        inputs: usize,
+    ) -> Result<(KeySelector, Vec<OsString>), Diagnostic> {
         if self.delimiter.is_empty() {
             return Err("--delimiter must not be empty".into());
         }
@@ -57,18 +60,18 @@ impl TreeFlags {
 
     pub(crate) fn read(
         &self,
-        source: &dyn Source,
-        selector: &Selector,
+        source: &dyn KeySource,
+        selector: &KeySelector,
     ) -> Result<Tree, SourceError> {
         let name = match selector.without_patterns().scopes() {
-            [Scope::Prefix(prefix)] => prefix.clone(),
+            [KeyScope::Prefix(prefix)] => prefix.clone(),
             _ => Vec::new(),
         };
         let depth = if self.depth == 0 { usize::MAX } else { self.depth };
         let delimiter = self.delimiter.as_bytes();
         let mut keys = KeyTree::new(&name);
         let progress = Progress::start(Mode::Native, "reading keys");
-        let coverage = Coverage::new(selector);
+        let coverage = SelectionCoverage::new(selector);
         for pair in
             source.scan(selector, Fetch::Keys, &|done, total| progress.update(done, total))?
         {
@@ -152,7 +155,7 @@ impl Show for Tree {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::cmd::output::Format;
+    use crate::cmd::output::OutputFormat;
 
     fn drawn(keys: &[&str], depth: usize, count: bool) -> String {
         let mut root = KeyTree::new(b"/r/");
@@ -161,7 +164,7 @@ mod tests {
         }
         let tree = Tree { keys: root, count };
         let mut out = Vec::new();
-        tree.simple(&OutputOptions::of(Format::Simple), &mut out).unwrap();
+        tree.simple(&OutputOptions::of(OutputFormat::Simple), &mut out).unwrap();
         String::from_utf8(out).unwrap()
     }
 
@@ -191,10 +194,10 @@ mod tests {
         let tree = Tree { keys: root, count: false };
         let mut drawn = Vec::new();
         let mut json = Vec::new();
-        tree.simple(&OutputOptions::of(Format::Simple), &mut drawn).unwrap();
+        tree.simple(&OutputOptions::of(OutputFormat::Simple), &mut drawn).unwrap();
         let drawn = String::from_utf8(drawn).unwrap();
         assert_eq!(drawn, "/\n├── \\n\n├── \\\\n\n├── \\\\xff\n└── \\xff\n");
-        tree.json(&OutputOptions::of(Format::Json), &mut json).unwrap();
+        tree.json(&OutputOptions::of(OutputFormat::Json), &mut json).unwrap();
         let json: serde_json::Value = serde_json::from_slice(&json).unwrap();
         let names: Vec<_> = (0..4)
             .map(|at| &json["children"][at])
@@ -209,7 +212,7 @@ mod tests {
         root.add("a/".repeat(100_000).as_bytes(), b"/", usize::MAX);
         assert_eq!(root.root().keys(), 1);
         let tree = Tree { keys: root, count: false };
-        let output = OutputOptions::of(Format::Json);
+        let output = OutputOptions::of(OutputFormat::Json);
         tree.simple(&output, &mut io::sink()).unwrap();
         tree.json(&output, &mut io::sink()).unwrap();
     }

@@ -6,12 +6,12 @@ use std::io::{self, Write};
 use super::escape;
 use crate::backup::WritePeriod;
 use crate::base::text::count;
-use crate::cmd::output::json::{self, Object};
+use crate::cmd::output::json::{self, JsonObject};
 use crate::cmd::output::kv;
 use crate::keys::analysis::kubernetes_client::FoundClient;
 use crate::pb::etcdserverpb::PutRequest;
 use crate::pb::mvccpb::KeyValue;
-use crate::recovery::{Attribution, Receiver, RequestKind, Unattributed};
+use crate::recovery::{ReceivingMember, RequestAttribution, RequestKind, Unattributed};
 
 /// For a longer value of an unproven request, the text has only its size.
 const MAX_SHOWN_BYTES: usize = 80;
@@ -35,7 +35,7 @@ pub(crate) struct UnprovenRequest {
 
 /// Each fact about a change, or the reason why it is unknown.
 pub(crate) struct Who {
-    pub(crate) entry: Result<Attribution, Unattributed>,
+    pub(crate) entry: Result<RequestAttribution, Unattributed>,
     pub(crate) time: Result<WritePeriod, &'static str>,
     pub(crate) client: FoundClient,
 }
@@ -45,7 +45,7 @@ impl Who {
         self.entry.as_ref()?.user.as_ref()
     }
 
-    fn member(&self) -> Result<&Receiver, &Unattributed> {
+    fn member(&self) -> Result<&ReceivingMember, &Unattributed> {
         self.entry.as_ref()?.member.as_ref()
     }
 
@@ -59,9 +59,9 @@ impl Who {
     fn write_sender(&self, out: &mut dyn Write) -> io::Result<()> {
         write_line(out, "user", self.user().map(|user| escape(user.as_bytes())))?;
         // Without an entry, these lines would only repeat the reason.
-        if let Ok(Attribution { index, request, .. }) = &self.entry {
+        if let Ok(RequestAttribution { index, request, .. }) = &self.entry {
             writeln!(out, "  {:<9}{}, at raft index {index}", "request:", describe(request))?;
-            let member = self.member().map(|Receiver { id, name }| match name.as_str() {
+            let member = self.member().map(|ReceivingMember { id, name }| match name.as_str() {
                 "" => format!("{id:x}"),
                 name => format!("{} ({id:x})", escape(name.as_bytes())),
             });
@@ -85,15 +85,15 @@ impl Who {
         write_line(out, "client", client)
     }
 
-    pub(super) fn write_json(&self, object: &mut Object<'_>) -> io::Result<()> {
+    pub(super) fn write_json(&self, object: &mut JsonObject<'_>) -> io::Result<()> {
         if let Ok(user) = self.user() {
             object.text("user", user)?;
         }
-        if let Ok(Attribution { index, request, .. }) = &self.entry {
+        if let Ok(RequestAttribution { index, request, .. }) = &self.entry {
             object.uint("raftIndex", *index)?;
             object.object("request", |object| write_request(request, object))?;
         }
-        if let Ok(Receiver { id, name }) = self.member() {
+        if let Ok(ReceivingMember { id, name }) = self.member() {
             object.object("member", |object| {
                 object.text("id", &format!("{id:x}"))?;
                 object.text("name", name)
@@ -164,7 +164,10 @@ pub(super) fn write_unproven_text(
     Ok(())
 }
 
-pub(super) fn write_unproven_json(find: &dyn FindWho, object: &mut Object<'_>) -> io::Result<()> {
+pub(super) fn write_unproven_json(
+    find: &dyn FindWho,
+    object: &mut JsonObject<'_>,
+) -> io::Result<()> {
     let mut requests = find.unproven().peekable();
     if requests.peek().is_none() {
         return Ok(());
@@ -213,7 +216,7 @@ fn describe(request: &RequestKind) -> String {
     }
 }
 
-fn write_request(request: &RequestKind, object: &mut Object<'_>) -> io::Result<()> {
+fn write_request(request: &RequestKind, object: &mut JsonObject<'_>) -> io::Result<()> {
     let kind = match request {
         RequestKind::Put => "put",
         RequestKind::Delete => "delete",

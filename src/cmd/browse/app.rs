@@ -7,7 +7,7 @@ use std::sync::atomic::Ordering::Relaxed;
 use super::detail::{Subject, Tab};
 use super::document::{Document, show_key};
 use super::work::{Job, LANES, Query, Reply, Request, Summary};
-use crate::keys::analysis::browse::{Listing, Row, RowKind, Tree, Update};
+use crate::keys::analysis::browse::{BrowseTree, ChildrenRequest, TreeRow, TreeRowKind, Update};
 
 /// For how many ticks a changed row is marked.
 const MARK_TICKS: u64 = 3;
@@ -27,13 +27,13 @@ pub(super) enum Status {
 
 #[derive(Default)]
 pub(super) struct List {
-    pub(super) rows: Vec<Row>,
+    pub(super) rows: Vec<TreeRow>,
     pub(super) cursor: usize,
     pub(super) top: usize,
 }
 
 impl List {
-    pub(super) fn selected(&self) -> Option<&Row> {
+    pub(super) fn selected(&self) -> Option<&TreeRow> {
         self.rows.get(self.cursor)
     }
 
@@ -96,7 +96,7 @@ pub(super) struct App {
     pub(super) prompt: Option<(Prompt, String)>,
     pub(super) help: bool,
     pub(super) delimiter: u8,
-    pub(super) tree: Tree,
+    pub(super) tree: BrowseTree,
     pub(super) keys: List,
     pub(super) results: Option<Results>,
     pub(super) detail: Detail,
@@ -136,7 +136,7 @@ impl App {
             prompt: None,
             help: false,
             delimiter,
-            tree: Tree::new(delimiter),
+            tree: BrowseTree::new(delimiter),
             keys: List::default(),
             results: None,
             detail: Detail::default(),
@@ -189,7 +189,7 @@ impl App {
         let selected = self
             .keys
             .selected()
-            .filter(|row| matches!(row.kind, RowKind::Key | RowKind::Directory));
+            .filter(|row| matches!(row.kind, TreeRowKind::Key | TreeRowKind::Directory));
         self.target = self.target.take().or(selected.map(|row| row.path.clone()));
         self.tree.unload_all();
         self.detail = Detail::default();
@@ -209,8 +209,8 @@ impl App {
             }
             Reply::Found(job, path) => {
                 if let Some(results) = self.results_of(&job) {
-                    results.list.rows.push(Row {
-                        kind: RowKind::Key,
+                    results.list.rows.push(TreeRow {
+                        kind: TreeRowKind::Key,
                         path,
                         parent_length: 0,
                         depth: 0,
@@ -281,7 +281,7 @@ impl App {
             keys.top = keys.cursor.saturating_sub(self.height / 2);
             let origin = self.origin.take();
             if keys.selected().is_none_or(|row| {
-                !row.path.starts_with(&target) && !matches!(row.kind, RowKind::Failed(_))
+                !row.path.starts_with(&target) && !matches!(row.kind, TreeRowKind::Failed(_))
             }) {
                 self.notice = Some(format!("No key starts with {}", show_key(&target)));
                 if origin.is_some() {
@@ -299,7 +299,7 @@ impl App {
         let key = self
             .list()
             .selected()
-            .filter(|row| row.kind == RowKind::Key)
+            .filter(|row| row.kind == TreeRowKind::Key)
             .map(|row| row.path.clone());
         if self.unmasked != key {
             self.unmasked = None;
@@ -335,8 +335,8 @@ impl App {
         {
             let mut rows = self.tree.children(&prefix, 0);
             // Kubernetes keeps one key next to its root directory.
-            rows.retain(|row| !prefix.is_empty() || row.kind != RowKind::Key);
-            if let [Row { kind: RowKind::Directory, path, .. }] = &rows[..] {
+            rows.retain(|row| !prefix.is_empty() || row.kind != TreeRowKind::Key);
+            if let [TreeRow { kind: TreeRowKind::Directory, path, .. }] = &rows[..] {
                 self.tree.expand(path);
                 self.descending = Some(path.clone());
             }
@@ -381,7 +381,7 @@ impl App {
     }
 
     /// Loads the way to the target, then the rows near the cursor, then the selected directory.
-    fn next_listing(&mut self) -> Option<Listing> {
+    fn next_listing(&mut self) -> Option<ChildrenRequest> {
         if let Some(target) = &self.target {
             return self.tree.reveal(target);
         }
@@ -391,13 +391,13 @@ impl App {
         let is_short = |prefix: &[u8]| self.tree.children(prefix, 0).len() <= self.height;
         let mut above = rows.iter().take(*cursor).rev().take(self.height);
         let more = below
-            .find(|row| row.kind == RowKind::More)
-            .or_else(|| above.find(|row| row.kind == RowKind::More && is_short(row.parent())));
+            .find(|row| row.kind == TreeRowKind::More)
+            .or_else(|| above.find(|row| row.kind == TreeRowKind::More && is_short(row.parent())));
         if let Some(row) = more {
             return self.tree.next_listing(row.parent());
         }
         let selected = self.keys.selected()?;
-        if selected.kind != RowKind::Directory || !is_short(&selected.path) {
+        if selected.kind != TreeRowKind::Directory || !is_short(&selected.path) {
             return None;
         }
         self.tree.next_listing(&selected.path)

@@ -7,9 +7,9 @@ use super::document::{Document, Tone};
 use crate::cmd::analysis::tables::shorten;
 use crate::cmd::analysis::{KubernetesArgs, KubernetesPrinter, count, load_decoder};
 use crate::cmd::output::{humanize, yaml};
-use crate::keys::analysis::browse::Store;
-use crate::keys::analysis::{MatchOptions, Matcher, NO_PROGRESS, SourceError, decode_under};
-use crate::keys::kubernetes::{Decoder, Root};
+use crate::keys::analysis::browse::BrowseStore;
+use crate::keys::analysis::{GrepMatcher, MatchOptions, NO_PROGRESS, SourceError, decode_under};
+use crate::keys::kubernetes::{KubernetesRoot, ObjectDecoder};
 use crate::pb::mvccpb::{KeyValue, event::EventType};
 
 const MAX_REVISIONS: usize = 200;
@@ -40,30 +40,30 @@ pub(super) struct Subject {
 }
 
 pub(super) struct Renderer {
-    pub(super) decoder: Arc<Decoder>,
-    root: Root,
+    pub(super) decoder: Arc<ObjectDecoder>,
+    root: KubernetesRoot,
     show_secrets: bool,
 }
 
 impl Renderer {
-    pub(super) fn new(args: &KubernetesArgs, root: &Root) -> Result<Self, String> {
+    pub(super) fn new(args: &KubernetesArgs, root: &KubernetesRoot) -> Result<Self, String> {
         let decoder = Arc::new(load_decoder(args.encryption_config.as_deref())?);
         Ok(Self { root: root.clone(), decoder, show_secrets: args.show_secrets })
     }
 
     /// A pattern without capital letters ignores case.
-    pub(super) fn matcher(&self, pattern: &str) -> Result<Matcher, SourceError> {
+    pub(super) fn matcher(&self, pattern: &str) -> Result<GrepMatcher, SourceError> {
         let options = MatchOptions {
             ignore_case: !has_capital(pattern),
             show_secrets: self.show_secrets,
             root: self.root.clone(),
             ..MatchOptions::default()
         };
-        Matcher::new(&[pattern.to_owned()], options)
+        GrepMatcher::new(&[pattern.to_owned()], options)
             .map_err(|error| SourceError::Read(error.into()))
     }
 
-    pub(super) fn render(&self, store: &dyn Store, subject: &Subject) -> Document {
+    pub(super) fn render(&self, store: &dyn BrowseStore, subject: &Subject) -> Document {
         let mut out = Document::default();
         let result = match subject.tab {
             Tab::Value if !subject.deleted => self.current(store, subject, &mut out),
@@ -84,7 +84,7 @@ impl Renderer {
 
     fn current(
         &self,
-        store: &dyn Store,
+        store: &dyn BrowseStore,
         subject: &Subject,
         out: &mut Document,
     ) -> Result<(), SourceError> {
@@ -122,7 +122,7 @@ impl Renderer {
     /// Writes the revisions, newest first. The value tab ends at the newest one that has a value.
     fn history(
         &self,
-        store: &dyn Store,
+        store: &dyn BrowseStore,
         subject: &Subject,
         out: &mut Document,
     ) -> Result<(), SourceError> {

@@ -15,7 +15,7 @@ use super::document::{Document, Tone, elide, sanitize, show_key};
 use super::keys::HELP;
 use super::work::Query;
 use crate::cmd::analysis::count;
-use crate::keys::analysis::browse::{Row, RowKind};
+use crate::keys::analysis::browse::{TreeRow, TreeRowKind};
 
 /// A narrower terminal shows one pane at a time.
 const MIN_SPLIT_WIDTH: u16 = 70;
@@ -39,7 +39,7 @@ pub(super) fn draw(frame: &mut Frame<'_>, app: &mut App) {
         frame.buffer_mut().set_style(body, Style::new().dim());
     }
     if let Some(row) = app.list().selected() {
-        let is_entry = matches!(row.kind, RowKind::Key | RowKind::Directory);
+        let is_entry = matches!(row.kind, TreeRowKind::Key | TreeRowKind::Directory);
         let text = show_key(if is_entry { &row.path } else { row.parent() });
         frame.render_widget(fit(&text, path.width).bold(), path);
     }
@@ -144,21 +144,21 @@ fn shared_length(app: &App, width: usize) -> usize {
 }
 
 /// `shared` is the number of leading bytes to leave out.
-fn row_line(app: &App, row: &Row, index: usize, shared: usize, width: usize) -> Line<'static> {
+fn row_line(app: &App, row: &TreeRow, index: usize, shared: usize, width: usize) -> Line<'static> {
     let cursor = app.list().cursor;
     let (icon, style) = match row.kind {
-        RowKind::Key if app.results.is_some() => ("", Style::new()),
-        RowKind::Key => ("  ", Style::new()),
-        RowKind::Directory if app.tree.is_expanded(&row.path) => ("▾ ", Style::new().cyan()),
-        RowKind::Directory => ("▸ ", Style::new().cyan()),
-        RowKind::Earlier | RowKind::More => ("  ", Style::new().dim()),
-        RowKind::Failed(_) => ("! ", Style::new().red()),
+        TreeRowKind::Key if app.results.is_some() => ("", Style::new()),
+        TreeRowKind::Key => ("  ", Style::new()),
+        TreeRowKind::Directory if app.tree.is_expanded(&row.path) => ("▾ ", Style::new().cyan()),
+        TreeRowKind::Directory => ("▸ ", Style::new().cyan()),
+        TreeRowKind::Earlier | TreeRowKind::More => ("  ", Style::new().dim()),
+        TreeRowKind::Failed(_) => ("! ", Style::new().red()),
     };
-    let is_marked =
-        app.marks.contains_key(&row.path) && matches!(row.kind, RowKind::Key | RowKind::Directory);
+    let is_marked = app.marks.contains_key(&row.path)
+        && matches!(row.kind, TreeRowKind::Key | TreeRowKind::Directory);
     let name = match row.kind {
-        RowKind::More if index >= cursor => "loading…".into(),
-        RowKind::Key if shared > 0 => show_key(row.path.get(shared..).unwrap_or(&row.path)),
+        TreeRowKind::More if index >= cursor => "loading…".into(),
+        TreeRowKind::Key if shared > 0 => show_key(row.path.get(shared..).unwrap_or(&row.path)),
         _ => label(row),
     };
     let indent = " ".repeat((2 * row.depth).min(width / 3));
@@ -168,13 +168,13 @@ fn row_line(app: &App, row: &Row, index: usize, shared: usize, width: usize) -> 
     Line::styled(format!("{pointer}{indent}{icon}{name}{mark}"), style)
 }
 
-fn label(row: &Row) -> String {
+fn label(row: &TreeRow) -> String {
     match &row.kind {
-        RowKind::Key if row.name().is_empty() => "(this prefix)".into(),
-        RowKind::Key | RowKind::Directory => show_key(row.name()),
-        RowKind::Earlier => "(earlier keys)".into(),
-        RowKind::More => "(more keys)".into(),
-        RowKind::Failed(error) => sanitize(&format!("Error: {error}")),
+        TreeRowKind::Key if row.name().is_empty() => "(this prefix)".into(),
+        TreeRowKind::Key | TreeRowKind::Directory => show_key(row.name()),
+        TreeRowKind::Earlier => "(earlier keys)".into(),
+        TreeRowKind::More => "(more keys)".into(),
+        TreeRowKind::Failed(error) => sanitize(&format!("Error: {error}")),
     }
 }
 
@@ -188,20 +188,20 @@ fn placeholder(app: &App) -> Document {
         };
     };
     match &row.kind {
-        RowKind::Key | RowKind::More => Document::of(Tone::Note, "Reading…"),
-        RowKind::Earlier => Document::of(
+        TreeRowKind::Key | TreeRowKind::More => Document::of(Tone::Note, "Reading…"),
+        TreeRowKind::Earlier => Document::of(
             Tone::Note,
             "Press Enter to list this directory from its start, or : to go to a key.",
         ),
-        RowKind::Failed(error) => {
+        TreeRowKind::Failed(error) => {
             Document::of(Tone::Warning, &format!("Error: {error}\nPress r to try again."))
         }
-        RowKind::Directory => {
+        TreeRowKind::Directory => {
             let rows = app.tree.children(&row.path, 0);
-            if let [Row { kind: RowKind::More, .. }] = rows[..] {
+            if let [TreeRow { kind: TreeRowKind::More, .. }] = rows[..] {
                 return Document::of(Tone::Note, "Reading…");
             }
-            let [directories, keys] = [RowKind::Directory, RowKind::Key]
+            let [directories, keys] = [TreeRowKind::Directory, TreeRowKind::Key]
                 .map(|kind| rows.iter().filter(|row| row.kind == kind).count());
             let partial = if directories + keys < rows.len() { " listed so far" } else { "" };
             let mut document = Document::of(

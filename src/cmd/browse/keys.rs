@@ -9,7 +9,7 @@ use super::app::{App, Prompt, Results};
 use super::detail::Tab;
 use super::document::parse_key;
 use super::work::Query;
-use crate::keys::analysis::browse::RowKind;
+use crate::keys::analysis::browse::TreeRowKind;
 
 pub(super) const HELP: [(&str, &str); 19] = [
     ("j k ↓ ↑", "Move, or scroll the focused pane"),
@@ -120,13 +120,14 @@ impl App {
             Char('d') => self.find(Query::Deleted(Vec::new())),
             Char('D') => {
                 let row = self.keys.selected()?;
-                let prefix = if row.kind == RowKind::Directory { &row.path } else { row.parent() };
+                let prefix =
+                    if row.kind == TreeRowKind::Directory { &row.path } else { row.parent() };
                 self.find(Query::Deleted(prefix.to_vec()));
             }
             Char('x') => self.unmasked = self.unmasked.is_none().then_some(selected?.path),
             Char('y') => {
-                let row =
-                    selected.filter(|row| matches!(row.kind, RowKind::Key | RowKind::Directory))?;
+                let row = selected
+                    .filter(|row| matches!(row.kind, TreeRowKind::Key | TreeRowKind::Directory))?;
                 self.notice = Some("Sent the key to the terminal's clipboard".into());
                 // A pasted line break would run a command in a shell.
                 let is_text =
@@ -217,21 +218,21 @@ impl App {
     fn open(&mut self, toggle: bool) {
         let Some(row) = self.list().selected().cloned() else { return };
         match row.kind {
-            RowKind::Key => self.detail_focused = true,
-            RowKind::Directory if !self.tree.is_expanded(&row.path) => {
+            TreeRowKind::Key => self.detail_focused = true,
+            TreeRowKind::Directory if !self.tree.is_expanded(&row.path) => {
                 self.tree.expand(&row.path);
                 self.descending = Some(row.path);
             }
-            RowKind::Directory if toggle => self.tree.collapse(&row.path),
-            RowKind::Directory => self.step(1),
-            RowKind::Earlier | RowKind::Failed(_) => self.tree.unload(row.parent()),
-            RowKind::More => {}
+            TreeRowKind::Directory if toggle => self.tree.collapse(&row.path),
+            TreeRowKind::Directory => self.step(1),
+            TreeRowKind::Earlier | TreeRowKind::Failed(_) => self.tree.unload(row.parent()),
+            TreeRowKind::More => {}
         }
     }
 
     fn close(&mut self) {
         let Some(row) = self.keys.selected().cloned() else { return };
-        if row.kind == RowKind::Directory && self.tree.is_expanded(&row.path) {
+        if row.kind == TreeRowKind::Directory && self.tree.is_expanded(&row.path) {
             self.tree.collapse(&row.path);
         } else if row.depth > 0 {
             self.keys.seek(row.parent(), 0);

@@ -22,8 +22,8 @@ use crate::base::diagnostic::Diagnostic;
 use crate::cmd::analysis::{BrowseFlags, parse_delimiter};
 use crate::cmd::output::color;
 use crate::cmd::{Exit, config};
-use crate::keys::analysis::browse::Store;
-use crate::keys::kubernetes::Root;
+use crate::keys::analysis::browse::BrowseStore;
+use crate::keys::kubernetes::KubernetesRoot;
 
 const QUEUE_LENGTH: usize = 64;
 /// How often the loop checks for signals, and how long live changes wait for a frame.
@@ -43,7 +43,7 @@ pub(crate) struct Browser {
 }
 
 impl Browser {
-    pub(crate) fn new(flags: &BrowseFlags, root: &Root) -> Result<Self, Diagnostic> {
+    pub(crate) fn new(flags: &BrowseFlags, root: &KubernetesRoot) -> Result<Self, Diagnostic> {
         let delimiter = parse_delimiter(&flags.delimiter)?;
         let renderer = Renderer::new(&flags.kubernetes, root)?;
         if !io::stdout().is_terminal()
@@ -55,7 +55,7 @@ impl Browser {
         Ok(Self { notice: None, delimiter, renderer })
     }
 
-    pub(crate) fn run(self, name: &str, store: &dyn Store) -> Result<Exit, String> {
+    pub(crate) fn run(self, name: &str, store: &dyn BrowseStore) -> Result<Exit, String> {
         let title = match store.selector() {
             all if all.is_all() => name.to_owned(),
             some => format!("{name}  {some}"),
@@ -90,7 +90,7 @@ impl Browser {
 }
 
 /// Lets the threads end, even if the event loop panics.
-struct Closer<'a>(&'a dyn Store);
+struct Closer<'a>(&'a dyn BrowseStore);
 
 impl Drop for Closer<'_> {
     fn drop(&mut self) {
@@ -101,7 +101,7 @@ impl Drop for Closer<'_> {
 /// Runs until the user quits or the store is invalid, or returns the signal that should end the process.
 fn interact(
     mut app: App,
-    store: &dyn Store,
+    store: &dyn BrowseStore,
     lanes: &[SyncSender<Request>],
     sender: SyncSender<Message>,
     messages: Receiver<Message>,

@@ -15,8 +15,8 @@ use super::draw::draw;
 use super::keys::Action;
 use super::work::{Reply, Worker};
 use crate::cmd::analysis::KubernetesArgs;
-use crate::keys::analysis::Selector;
-use crate::keys::analysis::browse::{Change, Update};
+use crate::keys::analysis::KeySelector;
+use crate::keys::analysis::browse::{KeyChange, Update};
 use crate::ops::analysis::browse::ClusterStore;
 use crate::pb::etcdserverpb::{DeleteRangeRequest, LeaseGrantRequest, PutRequest};
 use crate::server::embedded::Server;
@@ -63,12 +63,12 @@ impl Fixture {
 
     fn change(&mut self, key: &str, value: Option<&str>) {
         self.write(key, value);
-        self.update(Update::Changes(vec![Change { key: key.into(), deleted: value.is_none() }]));
+        self.update(Update::Changes(vec![KeyChange { key: key.into(), deleted: value.is_none() }]));
     }
 
     /// Serves every request, and returns the last frame.
     fn frame(&mut self, width: u16, height: u16) -> Buffer {
-        let store = ClusterStore::new(self.server.client(), &self.runtime, Selector::all());
+        let store = ClusterStore::new(self.server.client(), &self.runtime, KeySelector::all());
         let renderer = Renderer::new(&KubernetesArgs::default(), &Default::default()).unwrap();
         let worker = Worker::new(&store, renderer);
         let mut terminal = Terminal::new(TestBackend::new(width, height)).unwrap();

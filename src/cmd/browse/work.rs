@@ -6,8 +6,8 @@ use std::sync::{Arc, Mutex, PoisonError};
 use super::detail::{Renderer, Subject, Tab};
 use super::document::Document;
 use crate::cmd::analysis::count;
-use crate::keys::analysis::browse::{Listing, Page, Store, Update};
-use crate::keys::analysis::{Fetch, Source, SourceError};
+use crate::keys::analysis::browse::{BrowseStore, ChildrenPage, ChildrenRequest, Update};
+use crate::keys::analysis::{Fetch, KeySource, SourceError};
 use crate::keys::kubernetes::ResourceName;
 
 pub(super) const LANES: usize = 4;
@@ -31,9 +31,9 @@ pub(super) struct Job {
 }
 
 pub(super) enum Request {
-    List(Listing),
+    List(ChildrenRequest),
     /// Finds out whether a directory has any key.
-    Check(Listing),
+    Check(ChildrenRequest),
     Detail(Subject),
     Find(Arc<Job>),
 }
@@ -52,8 +52,8 @@ impl Request {
 
 pub(super) enum Reply {
     Update(Update),
-    Listed(Listing, Result<Page, String>),
-    Checked(Vec<u8>, Page),
+    Listed(ChildrenRequest, Result<ChildrenPage, String>),
+    Checked(Vec<u8>, ChildrenPage),
     Detail(Subject, Document),
     Found(Arc<Job>, Vec<u8>),
     Finished(Arc<Job>, Result<Summary, String>),
@@ -75,14 +75,14 @@ pub(super) struct Summary {
 }
 
 pub(super) struct Worker<'a> {
-    store: &'a dyn Store,
+    store: &'a dyn BrowseStore,
     renderer: Renderer,
     /// Held from the start of a listing until it is queued, so that no newer change overtakes it.
     order: Mutex<()>,
 }
 
 impl<'a> Worker<'a> {
-    pub(super) fn new(store: &'a dyn Store, renderer: Renderer) -> Self {
+    pub(super) fn new(store: &'a dyn BrowseStore, renderer: Renderer) -> Self {
         Self { store, renderer, order: Mutex::default() }
     }
 
@@ -130,7 +130,7 @@ impl<'a> Worker<'a> {
 
     fn find(
         &self,
-        source: &dyn Source,
+        source: &dyn KeySource,
         job: &Arc<Job>,
         reply: &dyn Fn(Reply),
     ) -> Result<Summary, SourceError> {

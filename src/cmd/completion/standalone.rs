@@ -7,7 +7,7 @@ use clap::Command;
 
 use super::{SHELLS, script};
 use crate::cmd::exit::print_message;
-use crate::cmd::parser::{self, Lookup, Message, Style};
+use crate::cmd::parser::{self, CompletionLookup, ParserMessage, Style};
 use crate::cmd::{Error, Exit, Mode};
 
 /// Returns the definition of the `completion` command of `tool`.
@@ -32,7 +32,7 @@ pub(in crate::cmd) fn intercept_with(
     tool: &'static str,
     definition: fn() -> Command,
     args: &[OsString],
-    lookup: Lookup<'_>,
+    lookup: CompletionLookup<'_>,
 ) -> Option<Exit> {
     let style = Style::plain(tool);
     if parser::is_completion_request(args) {
@@ -69,12 +69,14 @@ pub(in crate::cmd) fn intercept_with(
         return None;
     }
     Some(match rest {
-        [flag] if flag == "-h" || flag == "--help" => {
-            print_message(&Message { stdout: help, stderr: String::new(), exit: Exit::Success })
-        }
+        [flag] if flag == "-h" || flag == "--help" => print_message(&ParserMessage {
+            stdout: help,
+            stderr: String::new(),
+            exit: Exit::Success,
+        }),
         _ => {
             let stderr = format!("Error: expected one of these shells: {}\n", SHELLS.join(", "));
-            print_message(&Message { stdout: String::new(), stderr, exit: Exit::Error })
+            print_message(&ParserMessage { stdout: String::new(), stderr, exit: Exit::Error })
         }
     })
 }

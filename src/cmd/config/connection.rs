@@ -22,25 +22,25 @@ mod tests;
 
 use super::contexts::{ClusterContext, ContextError, SavedContexts};
 use super::flag::Flag;
-use super::variables::Variables;
-use crate::base::container::Origin;
+use super::variables::FlagVariables;
+use crate::base::container::WorkloadOrigin;
 use crate::base::text::and_list;
 use crate::cmd::Error;
 use crate::cmd::parser::Inherited;
-use guard::Guard;
+use guard::ContextGuard;
 use inputs::Inputs;
 use layer::Layer;
 use password::PendingPassword;
-use selection::Selection;
-use sources::Source;
-pub(crate) use sources::{Setting, Sources};
+use selection::ContextSelection;
+use sources::FlagSource;
+pub(crate) use sources::{ConnectionSetting, FlagSources};
 
 /// The result of [`resolve`].
 #[derive(Debug, Default)]
-pub(crate) struct Connection {
+pub(crate) struct ResolvedConnection {
     /// The merged flags. `--context` names the context that was applied, if any.
     pub(crate) flags: Inherited,
-    pub(crate) sources: Sources,
+    pub(crate) sources: FlagSources,
     pub(crate) password: Option<PendingPassword>,
     /// One note for each variable that another variable overrides.
     pub(crate) notes: Vec<String>,
@@ -50,8 +50,8 @@ pub(crate) struct Connection {
     pub(crate) context: Option<String>,
     /// The variables that replace a login or a TLS setting of that context.
     pub(crate) overriding_variables: Vec<&'static str>,
-    pub(crate) guard: Guard,
-    pub(crate) origin: Origin,
+    pub(crate) guard: ContextGuard,
+    pub(crate) origin: WorkloadOrigin,
 }
 
 /// Resolves a connection from its arguments alone.
@@ -59,9 +59,9 @@ pub(crate) struct Connection {
 /// A failure in `saved` counts only if the command needs a context.
 pub(crate) fn resolve(
     line: &Inherited,
-    variables: Variables,
+    variables: FlagVariables,
     saved: Result<SavedContexts, ContextError>,
-) -> Result<Connection, Error> {
+) -> Result<ResolvedConnection, Error> {
     // The output flags take part in no rule.
     let mut flags = line.clone();
     flags.given.retain(|given| given.name != Flag::Context.name());
@@ -75,11 +75,11 @@ pub(crate) fn resolve(
     let selection = selection::select(&inputs, saved).map_err(Error::usage)?;
     let mut replaced = Vec::new();
     match &selection {
-        Selection::Applied(name, context) => {
+        ContextSelection::Applied(name, context) => {
             replaced = inputs.replace_target(name, context).map_err(Error::usage)?;
             inputs.drop_local_credentials(Some(context));
         }
-        Selection::Overridden(flag, _) => {
+        ContextSelection::Overridden(flag, _) => {
             inputs.drop_local_credentials(None);
             if let Some(name) = inputs.variables.context_name() {
                 if inputs.line.has(*flag) {
@@ -89,23 +89,26 @@ pub(crate) fn resolve(
                 }
             }
         }
-        Selection::None => {}
+        ContextSelection::None => {}
     }
     let password = password::choose_file(&mut inputs, &mut notes)?;
     let mut given = inputs.merged();
     given.remove(Flag::Context);
 
-    let connection = Connection { flags, password, notes, overrides, ..Connection::default() };
+    let connection =
+        ResolvedConnection { flags, password, notes, overrides, ..ResolvedConnection::default() };
     match selection {
-        Selection::Applied(name, context) => connection
+        ContextSelection::Applied(name, context) => connection
             .noting_replaced(&name, &replaced, &given.sources())
             .with_context(given, name, context)
             .map_err(Error::usage),
-        Selection::Overridden(_, Some((name, context))) => {
-            let guard = Guard::of_overridden(&name, &context, &given);
-            Ok(Connection { guard, ..connection.with(given) })
+        ContextSelection::Overridden(_, Some((name, context))) => {
+            let guard = ContextGuard::of_overridden(&name, &context, &given);
+            Ok(ResolvedConnection { guard, ..connection.with(given) })
         }
-        Selection::Overridden(_, None) | Selection::None => Ok(connection.with(given)),
+        ContextSelection::Overridden(_, None) | ContextSelection::None => {
+            Ok(connection.with(given))
+        }
     }
 }
 
@@ -113,23 +116,24 @@ pub(crate) fn resolve(
 pub(crate) fn resolve_alone(
     context: &ClusterContext,
     known: &Inherited,
-) -> Result<Connection, ContextError> {
-    let mut connection = Connection { flags: known.clone(), ..Connection::default() };
+) -> Result<ResolvedConnection, ContextError> {
+    let mut connection =
+        ResolvedConnection { flags: known.clone(), ..ResolvedConnection::default() };
     connection.flags.given.clear();
     connection.with_context(Layer::default(), String::new(), context.clone())
 }
 
 /// Fails if `line` selects a cluster in two ways.
 pub(crate) fn check_target(line: &Inherited) -> Result<(), Error> {
-    Inputs::new(line, Variables::default()).choose_target().map(drop)
+    Inputs::new(line, FlagVariables::default()).choose_target().map(drop)
 }
 
 /// Returns the last value of `--context` among `flags`, which can be empty.
 pub(crate) fn context_value(flags: &Inherited) -> Option<String> {
-    Layer::new(&flags.given, |_| Source::Flag).texts(Flag::Context).pop()
+    Layer::new(&flags.given, |_| FlagSource::Flag).texts(Flag::Context).pop()
 }
 
-impl Connection {
+impl ResolvedConnection {
     fn with(mut self, settings: Layer) -> Self {
         self.sources = settings.sources();
         self.flags.given.extend(settings.into_implicit());
@@ -137,7 +141,7 @@ impl Connection {
     }
 
     /// The note also names the credentials that remain, because they may be for the other cluster.
-    fn noting_replaced(mut self, name: &str, replaced: &[Flag], given: &Sources) -> Self {
+    fn noting_replaced(mut self, name: &str, replaced: &[Flag], given: &FlagSources) -> Self {
         let variables = Vec::from_iter(given.credentials_in_variables().map(Flag::variable));
         let remaining = match &variables[..] {
             [] => String::new(),
@@ -159,9 +163,9 @@ impl Connection {
         let sources = given.sources();
         let overriding = sources.credentials_in_variables().filter(|flag| context.saves(*flag));
         self.overriding_variables = overriding.map(Flag::variable).collect();
-        self.guard = Guard::of_applied(&name, &context);
+        self.guard = ContextGuard::of_applied(&name, &context);
         let runtime = context.engine.clone().or(context.api_server.clone());
-        self.origin = Origin { runtime, deployment: context.deployment.clone() };
+        self.origin = WorkloadOrigin { runtime, deployment: context.deployment.clone() };
         self.context = Some(name.clone());
 
         let saved = context_layer(&name, &context, &given, &self.flags)?;
@@ -193,5 +197,5 @@ fn context_layer(
             return Err(ContextError::BadValue { context: name.to_owned(), flag, reason });
         }
     }
-    Ok(Layer::new(&parsed.given, |_| Source::Context(name.to_owned())))
+    Ok(Layer::new(&parsed.given, |_| FlagSource::Context(name.to_owned())))
 }

@@ -27,7 +27,7 @@ use super::flag::Flag;
 use crate::base::diagnostic::Diagnostic;
 use crate::base::excerpt::Url;
 use crate::base::password;
-use crate::base::text::yaml::{Entry, Purpose};
+use crate::base::text::yaml::{DocumentPurpose, YamlEntry};
 use crate::client::remove_logins;
 use crate::cmd::output::yaml;
 use crate::maintain::AtomicFile;
@@ -184,7 +184,7 @@ impl Contexts {
         if text.lines().all(|line| line.trim().is_empty() || line.trim_start().starts_with('#')) {
             return Ok(Self::default());
         }
-        let empty_settings = super::check_yaml(text, Purpose::Contexts, 2)?;
+        let empty_settings = super::check_yaml(text, DocumentPurpose::Contexts, 2)?;
         let contexts = super::private_yaml(text)?;
         match empty_settings.iter().find(|setting| needs_value(setting)) {
             Some(setting) => Err(setting.empty_error().with_line()),
@@ -243,7 +243,7 @@ impl Contexts {
 
 /// Returns whether the default of an empty setting would remove a guard or select another cluster.
 /// For any other setting, such as `user`, an empty value means that there is none.
-fn needs_value(Entry { name, value }: &Entry) -> bool {
+fn needs_value(YamlEntry { name, value }: &YamlEntry) -> bool {
     match &name[..] {
         b"read-only" | b"insecure-transport" => true,
         // A generated file has `null` for each target that it does not use.

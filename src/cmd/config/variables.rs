@@ -24,14 +24,14 @@ pub(crate) enum VariableIssue {
 
 /// The flags that the environment adds to a command line.
 #[derive(Debug, Default)]
-pub(crate) struct Variables {
+pub(crate) struct FlagVariables {
     pub(super) given: Vec<Given>,
     pub(super) local: LocalServer,
     /// The invalid values, and then the other issues in the order of the environment.
     pub(crate) issues: Vec<VariableIssue>,
 }
 
-impl Variables {
+impl FlagVariables {
     /// The variables in `known` belong to the command, and cause no issue.
     pub(crate) fn read(line: &Inherited, known: &[&str]) -> Self {
         let is_ours = |name: &OsStr| {

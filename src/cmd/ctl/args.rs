@@ -6,7 +6,7 @@ use std::time::Duration;
 use tokio::signal::unix::{Signal, SignalKind, signal};
 use tokio::time::Instant;
 
-use super::session::{Behavior, Rpc, Session};
+use super::session::{Behavior, CtlSession, RpcName};
 use crate::base::calendar::unix_time;
 use crate::base::diagnostic::Diagnostic;
 use crate::base::go::flags::quoted;
@@ -64,7 +64,7 @@ const GRANT_GRACE: Duration = Duration::from_secs(2);
 pub(crate) async fn grant_and_listen(
     ttl: i64,
     by: Option<Instant>,
-    session: &Session,
+    session: &CtlSession,
 ) -> Result<(Lease, Stop), Error> {
     let mut grant = std::pin::pin!(grant_ordered_lease(ttl, by, session));
     if !session.behavior.revokes_leases {
@@ -88,7 +88,7 @@ pub(crate) async fn grant_and_listen(
 async fn grant_ordered_lease(
     ttl: i64,
     by: Option<Instant>,
-    session: &Session,
+    session: &CtlSession,
 ) -> Result<Lease, Error> {
     // Native mode applies the command timeout and requires a leader. No lock is held yet, so
     // failing early loses nothing.
@@ -107,16 +107,16 @@ async fn grant_ordered_lease(
             // Another client or a retry of this request took the ID. Try a new one.
             Err(error) if error.is(errors::LEASE_EXISTS) => {}
             Err(error) => {
-                return Err(session.failed(Rpc::LEASE_GRANT, &session.explained(error).await));
+                return Err(session.failed(RpcName::LEASE_GRANT, &session.explained(error).await));
             }
         }
     }
 }
 
 /// Converts an error from a lock or an election.
-pub(crate) fn recipe_failure(error: &RecipeError, session: &Session) -> Error {
+pub(crate) fn recipe_failure(error: &RecipeError, session: &CtlSession) -> Error {
     match error {
-        RecipeError::Call(error) => session.failed(Rpc::TXN, error),
+        RecipeError::Call(error) => session.failed(RpcName::TXN, error),
         other => Error::new(other.to_string()),
     }
 }

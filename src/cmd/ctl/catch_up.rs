@@ -2,7 +2,7 @@
 
 use std::time::Instant;
 
-use super::session::Session;
+use super::session::CtlSession;
 use crate::client::members::display_name;
 use crate::client::reconfigure::RETRY_INTERVAL;
 use crate::cmd::Error;
@@ -45,7 +45,7 @@ pub(super) async fn repeat<T>(
 }
 
 /// Rejects the placeholder of the doctor's plans. `--wait` would retry it like any unresolved name.
-pub(super) fn reject_placeholder(session: &Session) -> Result<(), Error> {
+pub(super) fn reject_placeholder(session: &CtlSession) -> Result<(), Error> {
     if session.behavior.warns && session.globals.endpoints == ["CLIENT_URLS"] {
         return Err(Error::new("--endpoints CLIENT_URLS is a placeholder")
             .hint("replace it with the client URLs of the members that serve"));

@@ -14,7 +14,7 @@ use super::commands::{
 };
 use super::globals::Globals;
 use crate::cmd::formats;
-use crate::cmd::parser::{NATIVE_ONLY, Style, Tree, commands};
+use crate::cmd::parser::{CommandTree, NATIVE_ONLY, Style, commands};
 
 const ABOUT: &str = "Read and write keys, and manage an etcd cluster";
 const EXAMPLES: &str = concat!(
@@ -180,7 +180,7 @@ commands! {
     }
 }
 
-impl Tree for Ctl {
+impl CommandTree for Ctl {
     fn outline() -> clap::Command {
         // `augment_args` overwrites the description, so set it afterwards.
         Globals::augment_args(clap::Command::new(STYLE.name))
@@ -275,7 +275,7 @@ pub(crate) const STYLE: Style = Style {
 mod tests {
     use clap::CommandFactory;
 
-    use super::Tree as _;
+    use super::CommandTree as _;
 
     #[test]
     fn debug_output_hides_secrets() {

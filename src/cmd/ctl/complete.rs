@@ -7,11 +7,11 @@ use std::time::{Duration, Instant};
 use clap::CommandFactory;
 
 use super::cli::{Ctl, STYLE};
-use super::session::Context;
+use super::session::CtlContext;
 use crate::client::{self, Client};
 use crate::cmd::config::contexts::{Contexts, config_path};
-use crate::cmd::parser::{self, Message, Slot};
-use crate::keys::kubernetes::{ResourceName, Root};
+use crate::cmd::parser::{self, CompletionSlot, ParserMessage};
+use crate::keys::kubernetes::{KubernetesRoot, ResourceName};
 use crate::pb::etcdserverpb::MemberListRequest;
 
 /// The time for connecting, logging in and all requests. The shell is blocked meanwhile.
@@ -31,11 +31,11 @@ enum Subject {
 }
 
 /// Answers a `__complete` command line.
-pub(super) fn run(words: &[OsString]) -> Message {
+pub(super) fn run(words: &[OsString]) -> ParserMessage {
     parser::complete(&parser::with_help(Ctl::command()), &STYLE, words, &look_up)
 }
 
-fn look_up(slot: &Slot<'_>) -> Option<Vec<String>> {
+fn look_up(slot: &CompletionSlot<'_>) -> Option<Vec<String>> {
     // Of alternatives such as `<key|prefix>`, the first decides.
     let name = slot.name.split('|').next().unwrap_or_default().trim();
     let subject = match (slot.inherited.command(), name) {
@@ -61,7 +61,7 @@ fn look_up(slot: &Slot<'_>) -> Option<Vec<String>> {
 }
 
 #[expect(clippy::disallowed_methods, reason = "completion has no files or terminal state to clean")]
-fn ask_cluster(subject: Subject, slot: &Slot<'_>) -> Option<Vec<String>> {
+fn ask_cluster(subject: Subject, slot: &CompletionSlot<'_>) -> Option<Vec<String>> {
     let deadline = Instant::now() + TIMEOUT;
     // Request deadlines do not cover SRV lookups, or a certificate file that blocks.
     let (_running, finished) = mpsc::channel::<()>();
@@ -73,7 +73,7 @@ fn ask_cluster(subject: Subject, slot: &Slot<'_>) -> Option<Vec<String>> {
     let mut inherited = slot.inherited.clone();
     inherited.given.retain(|given| given.name != "write-out");
     inherited.set("write-out", b"simple").ok()?;
-    let session = Context::unattended(inherited).ok()?.connect().ok()?;
+    let session = CtlContext::unattended(inherited).ok()?.connect().ok()?;
     session.block_on(list(&session.client_with_deadline(deadline), subject, slot.typed)).ok()
 }
 
@@ -125,7 +125,7 @@ async fn list(
 async fn object_names(client: &Client, collection: &str, typed: &str) -> Vec<String> {
     let earlier = typed.trim_end_matches(|c| c != ',');
     let mut names = Vec::new();
-    for root in Root::default().prefixes() {
+    for root in KubernetesRoot::default().prefixes() {
         let collection = [root, collection.as_bytes()].concat();
         let prefix = [&collection[..], &typed.as_bytes()[earlier.len()..]].concat();
         // The user may be allowed to read only some of the roots.

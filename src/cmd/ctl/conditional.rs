@@ -2,7 +2,7 @@
 
 use bytes::Bytes;
 
-use super::session::Session;
+use super::session::CtlSession;
 use crate::base::go::flags::quoted;
 use crate::client::Client;
 use crate::cmd::{Error, ErrorKind, Exit};
@@ -64,7 +64,7 @@ pub(super) fn put(
     request: PutRequest,
     condition: &Condition,
     client: &Client,
-    session: &Session,
+    session: &CtlSession,
 ) -> Result<PutResponse, Error> {
     let key = request.key.clone();
     Ok(match apply(&key, condition, Request::RequestPut(request), client, session)? {
@@ -78,7 +78,7 @@ pub(super) fn delete(
     request: DeleteRangeRequest,
     condition: &Condition,
     client: &Client,
-    session: &Session,
+    session: &CtlSession,
 ) -> Result<DeleteRangeResponse, Error> {
     let key = request.key.clone();
     Ok(match apply(&key, condition, Request::RequestDeleteRange(request), client, session)? {
@@ -94,7 +94,7 @@ pub(super) fn check(
     key: &Bytes,
     condition: &Condition,
     client: &Client,
-    session: &Session,
+    session: &CtlSession,
 ) -> Result<(), Error> {
     let read = RangeRequest { count_only: true, ..RangeRequest::new(key) };
     apply(key, condition, Request::RequestRange(read), client, session).map(drop)
@@ -107,7 +107,7 @@ fn apply(
     condition: &Condition,
     request: Request,
     client: &Client,
-    session: &Session,
+    session: &CtlSession,
 ) -> Result<(Option<Response>, Option<ResponseHeader>), Error> {
     // Omit the value, which may be large.
     let output = RangeRequest { keys_only: true, ..RangeRequest::new(key) };

@@ -4,7 +4,7 @@ use std::fs::File;
 use std::io::{self, BufRead, BufReader, IsTerminal};
 use std::os::fd::AsFd;
 
-use super::session::Session;
+use super::session::CtlSession;
 use crate::cmd::Error;
 use crate::cmd::analysis::escape;
 use crate::cmd::output::write_stderr;
@@ -23,7 +23,7 @@ pub(super) fn can_ask(reads_stdin: bool) -> bool {
 }
 
 /// Names the cluster, and the saved context if one selected it.
-pub(super) fn cluster_name(session: &Session) -> String {
+pub(super) fn cluster_name(session: &CtlSession) -> String {
     let endpoints = escape(session.globals.endpoints.join(",").as_bytes());
     match session.globals.context.as_str() {
         "" => endpoints,

@@ -12,7 +12,7 @@ use super::commands::{
     user, wait, watch,
 };
 use super::effect::Effect;
-use super::session::{Context, Reach};
+use super::session::{CtlContext, NeededMembers};
 use super::{complete, log};
 use crate::base::release::{API_VERSION, NEWEST};
 use crate::cmd::exit::print_message;
@@ -53,7 +53,7 @@ fn run(words: &[OsString], mode: Mode) -> Exit {
         }
         write_stderr(&parser::lost_value_warnings(&line.given));
     }
-    let mut context = Context::new(mode, words, line.args.globals, line.inherited, surplus);
+    let mut context = CtlContext::new(mode, words, line.args.globals, line.inherited, surplus);
     context.reach = reach(&line.args.command);
     context.effect = effect;
     context.given = line.given;
@@ -70,23 +70,25 @@ fn run(words: &[OsString], mode: Mode) -> Exit {
 }
 
 /// Lists the formats after a rejected `-w`.
-fn explain_format(error: Error, context: &Context) -> Error {
+fn explain_format(error: Error, context: &CtlContext) -> Error {
     if *error.kind() != ErrorKind::Format {
         return error;
     }
     error.hint(context.inherited.format_hint(&context.globals.write_out))
 }
 
-fn reach(command: &Command) -> Reach {
+fn reach(command: &Command) -> NeededMembers {
     match command {
-        Command::Defrag(_) | Command::Endpoint(_) => Reach::Named,
-        Command::Get(_) | Command::Put(_) | Command::Del(_) | Command::Snapshot(_) => Reach::Any,
-        Command::Doctor(_) => Reach::Configured,
-        _ => Reach::All,
+        Command::Defrag(_) | Command::Endpoint(_) => NeededMembers::Named,
+        Command::Get(_) | Command::Put(_) | Command::Del(_) | Command::Snapshot(_) => {
+            NeededMembers::Any
+        }
+        Command::Doctor(_) => NeededMembers::Configured,
+        _ => NeededMembers::All,
     }
 }
 
-fn dispatch(command: &Command, context: &mut Context) -> Result<(), Error> {
+fn dispatch(command: &Command, context: &mut CtlContext) -> Result<(), Error> {
     match command {
         Command::Get(args) => get::run(args, context),
         Command::Put(args) => put::run(args, context),

@@ -4,7 +4,7 @@ use std::ffi::OsString;
 
 use clap::Parser;
 
-use crate::base::container::Selector;
+use crate::base::container::WorkloadSelector;
 use crate::base::go::flags::GoDuration;
 use crate::cmd::Error;
 use crate::cmd::config::flag::Flag;
@@ -272,10 +272,10 @@ impl Globals {
     }
 
     /// Returns the container or Pod that the flags name.
-    pub(crate) fn selector(&self) -> Result<Option<Selector>, Error> {
+    pub(crate) fn selector(&self) -> Result<Option<WorkloadSelector>, Error> {
         let [container, pod, context] =
             [&self.container, &self.pod, &self.kube_context].map(Option::as_deref);
-        Selector::parse(container, pod, context).map_err(Error::usage)
+        WorkloadSelector::parse(container, pod, context).map_err(Error::usage)
     }
 
     /// Restores an empty endpoint list, which reaches clap as one empty string.

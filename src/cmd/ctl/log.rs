@@ -6,7 +6,7 @@ use std::io::{self, Write};
 use std::time::SystemTime;
 
 use super::super::config;
-use super::super::output::json::Object;
+use super::super::output::json::JsonObject;
 use crate::cmd::compat::go_log::log_date;
 use crate::cmd::compat::zap;
 use crate::cmd::output::{stderr, write_stderr};
@@ -70,7 +70,7 @@ impl LogLine<'_> {
     }
 
     fn encode(&self, at: SystemTime, line: &mut Vec<u8>) -> io::Result<()> {
-        let mut object = Object::open(line)?;
+        let mut object = JsonObject::open(line)?;
         object.always_text("level", self.level)?;
         object.always_text("ts", &zap::stamp(at))?;
         object.text("logger", self.logger)?;
@@ -92,7 +92,7 @@ impl LogLine<'_> {
 }
 
 /// Writes a member whose value is escaped as zap escapes it.
-fn write_zap_string(name: &str, text: &str, object: &mut Object<'_>) -> io::Result<()> {
+fn write_zap_string(name: &str, text: &str, object: &mut JsonObject<'_>) -> io::Result<()> {
     let mut quoted = String::with_capacity(text.len() + 2);
     zap::string(&mut quoted, text);
     object.member(name)?.write_all(quoted.as_bytes())

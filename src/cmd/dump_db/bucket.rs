@@ -12,7 +12,7 @@ use super::{DumpError, Form, Job, Name, failure};
 use crate::base::go::flags::quoted;
 use crate::cmd::number::hex;
 use crate::cmd::output::Encoding;
-use crate::cmd::output::json::{self, Object};
+use crate::cmd::output::json::{self, JsonObject};
 use crate::inspect::db::{
     self, Bucket, Direction, Finding, Node, Pgid, Row, Stats, Tx, render, structure,
 };
@@ -355,7 +355,11 @@ pub(super) fn check(job: &Job, args: &CheckArgs, out: &mut dyn Write) -> Result<
     }))
 }
 
-fn finding_json(object: &mut Object<'_>, file: &Path, finding: &Finding) -> std::io::Result<()> {
+fn finding_json(
+    object: &mut JsonObject<'_>,
+    file: &Path,
+    finding: &Finding,
+) -> std::io::Result<()> {
     json::text(object.member("file")?, file.as_os_str().as_bytes())?;
     object.optional("page", finding.page.map(|page| page.0))?;
     object.optional("element", finding.element)?;

@@ -6,7 +6,7 @@ use super::kubernetes::DecodeArgs;
 use crate::base::go::flags::GoDuration;
 use crate::cmd::completion::SHELLS;
 use crate::cmd::input::InputArgs;
-use crate::cmd::parser::{NATIVE_ONLY, Style, Tree};
+use crate::cmd::parser::{CommandTree, NATIVE_ONLY, Style};
 
 const BASE: Style = Style::plain("ek-dump-db");
 pub(super) const NATIVE: Style = Style {
@@ -53,7 +53,7 @@ pub(crate) struct DumpDb {
     pub(super) command: Command,
 }
 
-impl Tree for DumpDb {}
+impl CommandTree for DumpDb {}
 
 #[derive(Debug, Clone, Default, clap::Args)]
 pub(super) struct Globals {
@@ -301,7 +301,7 @@ pub(super) struct EtcdDumpDb {
     pub(super) command: EtcdCommand,
 }
 
-impl Tree for EtcdDumpDb {}
+impl CommandTree for EtcdDumpDb {}
 
 #[derive(Debug, clap::Subcommand)]
 pub(super) enum EtcdCommand {
@@ -330,7 +330,7 @@ pub(super) struct Bbolt {
     pub(super) command: BboltCommand,
 }
 
-impl Tree for Bbolt {}
+impl CommandTree for Bbolt {}
 
 #[derive(Debug, clap::Subcommand)]
 pub(super) enum BboltCommand {

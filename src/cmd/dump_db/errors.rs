@@ -11,7 +11,7 @@ use crate::cmd::input::damage_hint;
 use crate::cmd::output::{escape_controls, write_stderr};
 use crate::cmd::parser;
 use crate::cmd::{Error, Exit};
-use crate::format::input::{self, Input};
+use crate::format::input::{self, UnpackedInput};
 use crate::inspect::OpenError;
 use crate::inspect::db::{BoltError, PageError, Problems};
 
@@ -60,7 +60,7 @@ pub(super) fn report(
     command: &Command,
     fail: DumpError,
     timeout: Option<GoDuration>,
-    input: Option<&Input>,
+    input: Option<&UnpackedInput>,
 ) -> Exit {
     let (word, arity) = command.shape();
     let is_usage =
@@ -99,7 +99,7 @@ pub(super) fn report(
 }
 
 /// Returns the next step to suggest in native mode.
-fn hint(command: &Command, fail: &DumpError, input: Option<&Input>) -> Option<String> {
+fn hint(command: &Command, fail: &DumpError, input: Option<&UnpackedInput>) -> Option<String> {
     // A wrong page ID from the user is not damage.
     let takes_page_id =
         matches!(command, Command::Dump(_) | Command::Page(_) | Command::PageItem(_));

@@ -14,7 +14,7 @@ use crate::cmd::Mode;
 use crate::cmd::input::{self, Opened, WalChoice};
 use crate::cmd::output::{Encoding, yield_locks_while_blocked};
 use crate::format::data_dir::layout;
-use crate::format::input::{Options, Subject};
+use crate::format::input::{InputOptions, InputSubject};
 use crate::inspect::{Opening, database_path, expect_database};
 
 /// The name under which the tool was started.
@@ -72,7 +72,7 @@ pub(super) fn prepare(name: Name, globals: &Globals, command: &Command) -> Resul
                 "the path is empty: expected a data directory, a db file or a saved snapshot",
             ));
         }
-        let options = Options { subject: Subject::Buckets, ..globals.input.options() };
+        let options = InputOptions { subject: InputSubject::Buckets, ..globals.input.options() };
         let opened = input::open(given, &options, WalChoice::Unused, Mode::Native)?;
         expect_database(opened.path())
             .map_err(|error| failure(opened.display(&error.to_string())))?;

@@ -7,7 +7,7 @@ use prost::Message;
 use serde_json::Value;
 
 use crate::cmd::analysis::{KubernetesArgs, KubernetesPrinter};
-use crate::cmd::output::Format;
+use crate::cmd::output::OutputFormat;
 use crate::cmd::parser;
 use crate::pb::mvccpb::KeyValue;
 
@@ -45,7 +45,7 @@ impl DecodeArgs {
         if !self.k8s {
             return Ok(None);
         }
-        self.options.printer(Format::Json).map(Some).map_err(|error| error.to_string())
+        self.options.printer(OutputFormat::Json).map(Some).map_err(|error| error.to_string())
     }
 }
 

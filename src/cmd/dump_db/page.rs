@@ -13,7 +13,7 @@ use crate::base::go;
 use crate::base::go::flags::quoted;
 use crate::base::text::count;
 use crate::cmd::number::{decimal, hex};
-use crate::cmd::output::json::{self, Object};
+use crate::cmd::output::json::{self, JsonObject};
 use crate::cmd::output::stderr;
 use crate::inspect::db::{
     Fault, Kind, Meta, MissingHeader, Page, PageError, PageHeader, Pgid, Reached, Reader, Tx,
@@ -418,7 +418,7 @@ fn page_json(
     reader: &Reader<'_>,
     page: &Page<'_>,
     decoder: Option<&PageDecoder<'_, '_>>,
-    object: &mut Object<'_>,
+    object: &mut JsonObject<'_>,
 ) -> Result<(), DumpError> {
     let header = *page.header();
     let wrong = fault(reader, page);
@@ -460,7 +460,7 @@ fn page_json(
     }
 }
 
-fn meta_json(object: &mut Object<'_>, meta: &Meta) -> io::Result<()> {
+fn meta_json(object: &mut JsonObject<'_>, meta: &Meta) -> io::Result<()> {
     object.value("version", meta.version)?;
     object.value("page_size", meta.page_size)?;
     object.value("root", meta.root.0)?;

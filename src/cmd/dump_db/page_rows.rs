@@ -4,7 +4,7 @@ use std::collections::HashMap;
 
 use super::row::Undecoded;
 use super::{DumpError, record};
-use crate::cmd::output::json::{self, Object};
+use crate::cmd::output::json::{self, JsonObject};
 use crate::inspect::db::{
     Bucket, KnownBucket, Page, Pgid, Root, Row, RowKey, RowPlace, Rows, Tx, walk_pages,
 };
@@ -91,7 +91,7 @@ impl<'a, 'i> PageDecoder<'a, 'i> {
         &self,
         page: &Page<'_>,
         index: usize,
-        item: &mut Object<'_>,
+        item: &mut JsonObject<'_>,
     ) -> Result<(), DumpError> {
         let encoding = item.encoding();
         let mut separator = "";

@@ -5,7 +5,7 @@ use std::io;
 use serde_json::Value;
 
 use crate::cmd::number::{decimal, hex};
-use crate::cmd::output::json::Object;
+use crate::cmd::output::json::JsonObject;
 use crate::cmd::quote::quote;
 use crate::inspect::db::{KeyValue, Record, Row, RowKey, RowPlace, ScanPlace};
 
@@ -165,7 +165,7 @@ fn enum_name(names: &[&str], value: i32) -> Value {
 /// Writes the members of a row, which is raw without a `record`. `place` locates a row of an inline
 /// bucket.
 pub(super) fn json(
-    object: &mut Object<'_>,
+    object: &mut JsonObject<'_>,
     row: &Row<'_>,
     place: Option<RowPlace>,
     record: Option<Record<'_>>,
@@ -239,7 +239,7 @@ pub(super) fn json(
     }
 }
 
-fn json_key_value(object: &mut Object<'_>, row: RowKey, kv: &KeyValue<'_>) -> io::Result<()> {
+fn json_key_value(object: &mut JsonObject<'_>, row: RowKey, kv: &KeyValue<'_>) -> io::Result<()> {
     object.value("main", row.revision.main)?;
     object.value("sub", row.revision.sub)?;
     object.value("tombstone", row.tombstone)?;
@@ -253,7 +253,7 @@ fn json_key_value(object: &mut Object<'_>, row: RowKey, kv: &KeyValue<'_>) -> io
 
 /// Writes the members of a row of bucket `key` that was found on a page.
 pub(super) fn key_value_json(
-    object: &mut Object<'_>,
+    object: &mut JsonObject<'_>,
     place: &ScanPlace,
     row: RowKey,
     kv: &KeyValue<'_>,

@@ -10,7 +10,7 @@ use super::errors::report;
 use super::{DumpError, Form, Job, Name, bucket, job, locate, page, row, tree};
 use crate::cmd::exit::print_message;
 use crate::cmd::output::{color, write_stderr};
-use crate::cmd::parser::{self, Message, Rejection};
+use crate::cmd::parser::{self, ParserMessage, ParserRejection};
 use crate::cmd::{Exit, Mode, Output, Progress, completion};
 
 /// Runs `ek-dump-db`. The first item of `argv` is the program name, which selects the mode.
@@ -41,7 +41,11 @@ fn run(name: Name, line: &[OsString]) -> Exit {
     {
         // bbolt 1.5.0 prints this when it is built from its tag.
         let stdout = "bbolt version dev\n".to_owned();
-        return print_message(&Message { stdout, stderr: String::new(), exit: Exit::Success });
+        return print_message(&ParserMessage {
+            stdout,
+            stderr: String::new(),
+            exit: Exit::Success,
+        });
     }
     name.mode().choose_color(color::find_flag(line));
     let read = match name {
@@ -135,7 +139,7 @@ fn version(job: &Job, out: &mut dyn Write) -> Result<(), DumpError> {
     Ok(())
 }
 
-fn print_usage(name: Name, Rejection { mut message, error }: Rejection) -> Exit {
+fn print_usage(name: Name, ParserRejection { mut message, error }: ParserRejection) -> Exit {
     // etcd-dump-db prints the error again after cobra has printed it.
     if let (Name::EtcdDumpDb, Some(error)) = (name, error) {
         write_stderr(&std::mem::take(&mut message.stderr));

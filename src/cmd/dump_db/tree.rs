@@ -10,7 +10,7 @@ use super::{DumpError, Form, Job, format};
 use crate::base::go::flags::quoted;
 use crate::base::text::count;
 use crate::cmd::output::{Color, Encoding, fit, json, table};
-use crate::inspect::db::{Layout, PageUsage, RowKey, TreePage};
+use crate::inspect::db::{BucketLayout, PageUsage, RowKey, TreePage};
 use crate::inspect::with_database;
 
 /// A tree with more pages is cut short.
@@ -21,7 +21,7 @@ const FIRST_CHILDREN: usize = 2;
 pub(super) fn run(job: &Job, args: &TreeArgs, out: &mut dyn Write) -> Result<(), DumpError> {
     let name = args.args.get(1).map_or(&b"key"[..], |name| name.as_bytes());
     let tree = with_database(&job.path, &job.opening, |db| {
-        open_rows(job, &db.tx(), name).map(|rows| Layout::of(&rows))
+        open_rows(job, &db.tx(), name).map(|rows| BucketLayout::of(&rows))
     })?;
     let view = View { tree: &tree, name, is_short: !args.all && tree.pages.len() > MAX_PAGES };
     match job.form {
@@ -32,14 +32,14 @@ pub(super) fn run(job: &Job, args: &TreeArgs, out: &mut dyn Write) -> Result<(),
 }
 
 struct View<'a> {
-    tree: &'a Layout,
+    tree: &'a BucketLayout,
     name: &'a [u8],
     is_short: bool,
 }
 
 impl View<'_> {
     fn text(&self, out: &mut dyn Write) -> io::Result<()> {
-        let Layout { pages, levels, total, .. } = self.tree;
+        let BucketLayout { pages, levels, total, .. } = self.tree;
         let shape = if self.tree.is_inline {
             format!("stored inline in page {}", pages[0].id)
         } else {

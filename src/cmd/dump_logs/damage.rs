@@ -11,13 +11,13 @@ use super::errors::DumpError;
 use super::{Paths, base, json};
 use crate::cmd::Exit;
 use crate::cmd::output::{Color, escape_for_terminal, fit};
-use crate::inspect::logs::{Finding, Health, Log, Position, Severity, Verdict};
+use crate::inspect::logs::{Finding, Log, Position, Severity, WalHealth, WalVerdict};
 
 /// The findings beyond this number are only counted in the notes.
 const MAX_NOTES: usize = 10;
 
 pub(super) struct Damage<'a> {
-    verdict: &'a Verdict,
+    verdict: &'a WalVerdict,
     log: &'a Log,
     options: &'a Options,
     /// The unprinted findings by file and offset. A finding about a whole file is at offset 0.
@@ -25,7 +25,7 @@ pub(super) struct Damage<'a> {
 }
 
 impl<'a> Damage<'a> {
-    pub(super) fn of(log: &'a Log, verdict: &'a Verdict, options: &'a Options) -> Self {
+    pub(super) fn of(log: &'a Log, verdict: &'a WalVerdict, options: &'a Options) -> Self {
         let mut places: BTreeMap<_, Vec<_>> = BTreeMap::new();
         for finding in &verdict.report.findings {
             let place = (&*finding.file, finding.offset.unwrap_or(0));
@@ -53,14 +53,14 @@ impl<'a> Damage<'a> {
     pub(super) fn write_rest(self, out: &mut dyn Write) -> io::Result<()> {
         self.places.values().flatten().try_for_each(|finding| self.write(finding, out))?;
         let Some(end) = self.verdict.end else { return Ok(()) };
-        let health = if end.is_certain() { Health::Damaged } else { Health::Unknown };
+        let health = if end.is_certain() { WalHealth::Damaged } else { WalHealth::Unknown };
         self.write_line(&self.verdict.last_file, None, health, &end.to_string(), out)
     }
 
     fn write(&self, finding: &Finding, out: &mut dyn Write) -> io::Result<()> {
         let health = match finding.severity {
-            Severity::Torn => Health::Torn,
-            Severity::Damaged => Health::Damaged,
+            Severity::Torn => WalHealth::Torn,
+            Severity::Damaged => WalHealth::Damaged,
         };
         self.write_line(&finding.file, finding.offset, health, &finding.fault.to_string(), out)
     }
@@ -69,7 +69,7 @@ impl<'a> Damage<'a> {
         &self,
         file: &Path,
         offset: Option<u64>,
-        health: Health,
+        health: WalHealth,
         fault: &str,
         out: &mut dyn Write,
     ) -> io::Result<()> {
@@ -81,9 +81,9 @@ impl<'a> Damage<'a> {
         }
         let place = offset.map_or(file.clone(), |offset| format!("{file}:{offset}"));
         let (color, word) = match health {
-            Health::Torn => (Color::Warning, "torn"),
-            Health::Unknown => (Color::Warning, "doubt"),
-            Health::Sound | Health::Damaged => (Color::Failure, "damage"),
+            WalHealth::Torn => (Color::Warning, "torn"),
+            WalHealth::Unknown => (Color::Warning, "doubt"),
+            WalHealth::Sound | WalHealth::Damaged => (Color::Failure, "damage"),
         };
         if self.options.frames || self.options.format == Format::Table {
             let label = format!("{}: ", color.paint(word));
@@ -96,11 +96,11 @@ impl<'a> Damage<'a> {
 }
 
 /// Fails if the log is damaged, or may have lost its end. A torn write is not damage.
-pub(super) fn exit_for(verdict: &Verdict, paths: &Paths) -> Result<Exit, DumpError> {
+pub(super) fn exit_for(verdict: &WalVerdict, paths: &Paths) -> Result<Exit, DumpError> {
     match verdict.health() {
-        Health::Sound | Health::Torn => Ok(Exit::Success),
-        Health::Unknown => Err(DumpError::Inconclusive { has_data_dir: paths.snap.is_some() }),
-        Health::Damaged => Err(DumpError::Damaged { findings: verdict.damaged_places() }),
+        WalHealth::Sound | WalHealth::Torn => Ok(Exit::Success),
+        WalHealth::Unknown => Err(DumpError::Inconclusive { has_data_dir: paths.snap.is_some() }),
+        WalHealth::Damaged => Err(DumpError::Damaged { findings: verdict.damaged_places() }),
     }
 }
 
@@ -108,7 +108,7 @@ pub(super) fn exit_for(verdict: &Verdict, paths: &Paths) -> Result<Exit, DumpErr
 ///
 /// `noted` is the file and the offset of a torn write that already has its note.
 pub(super) fn conclude(
-    verdict: &Verdict,
+    verdict: &WalVerdict,
     noted: Option<(&Path, u64)>,
     paths: &Paths,
     errors: &mut dyn Write,

@@ -11,7 +11,7 @@ use crate::cmd::compat::go_log::log_date;
 use crate::cmd::{Error, Exit};
 use crate::format::data_dir::Error as DataDirError;
 use crate::inspect::logs::{
-    Break, BreakKind, DiskError, LogError, OpenError, Position, ReadAllError, RecordKind,
+    Break, BreakKind, DiskError, EntriesError, OpenError, Position, ReadAllError, RecordKind,
     SnapError, describe,
 };
 use crate::pb::wire::{Bad, What};
@@ -25,7 +25,7 @@ pub(super) enum DumpError {
     Input(crate::format::input::Error),
     /// A single segment does not start with a record.
     NoRecord(PathBuf),
-    Log(LogError),
+    Log(EntriesError),
     /// A segment cannot be opened. The earlier entries have been printed.
     Unopened(DiskError),
     /// A segment became unreadable after it was validated. The earlier entries have been printed.
@@ -53,8 +53,8 @@ impl From<io::Error> for DumpError {
     }
 }
 
-impl From<LogError> for DumpError {
-    fn from(error: LogError) -> Self {
+impl From<EntriesError> for DumpError {
+    fn from(error: EntriesError) -> Self {
         Self::Log(error)
     }
 }
@@ -76,7 +76,7 @@ impl From<DumpError> for Error {
         let exit = match error {
             DumpError::Decoder { .. }
             | DumpError::Inconclusive { .. }
-            | DumpError::Log(LogError::Read { error: ReadAllError::Payload { .. }, .. }) => {
+            | DumpError::Log(EntriesError::Read { error: ReadAllError::Payload { .. }, .. }) => {
                 Exit::CannotTell
             }
             _ => Exit::Error,
@@ -143,34 +143,34 @@ impl DumpError {
 }
 
 /// Returns the message and the hint for native mode.
-pub(super) fn diagnose(error: &LogError) -> Diagnostic {
+pub(super) fn diagnose(error: &EntriesError) -> Diagnostic {
     let (text, hint) = match error {
-        LogError::SnapFolder { folder, source } => (
+        EntriesError::SnapFolder { folder, source } => (
             format!("{}: {source}", folder.display()),
             Some("--start-index 0 reads the WAL without a snapshot"),
         ),
-        LogError::Snap(error @ SnapError::Disk(_)) => (error.to_string(), None),
-        LogError::Snap(error) => (error.to_string(), DOCTOR),
-        LogError::Open(error @ OpenError::NotFound { .. }) => (
+        EntriesError::Snap(error @ SnapError::Disk(_)) => (error.to_string(), None),
+        EntriesError::Snap(error) => (error.to_string(), DOCTOR),
+        EntriesError::Open(error @ OpenError::NotFound { .. }) => (
             error.to_string(),
             Some("older segments were purged and no .snap file is usable; try --all"),
         ),
-        LogError::Open(error @ (OpenError::Missing { .. } | OpenError::Disk(_))) => {
+        EntriesError::Open(error @ (OpenError::Missing { .. } | OpenError::Disk(_))) => {
             (error.to_string(), AROUND)
         }
-        LogError::Open(error @ OpenError::Folder { .. }) => {
+        EntriesError::Open(error @ OpenError::Folder { .. }) => {
             (error.to_string(), Some("if the WAL is stored elsewhere, use --wal-dir"))
         }
-        LogError::Open(error) => (error.to_string(), None),
-        LogError::Before { folder, index, first } => (
+        EntriesError::Open(error) => (error.to_string(), None),
+        EntriesError::Before { folder, index, first } => (
             format!(
                 "{}: expected the entries after index {index}, found a log that begins at {first}",
                 folder.display()
             ),
             Some("use --from 1 instead to show every retained entry"),
         ),
-        LogError::Read { file, error } => (native_read_error(file, error), AROUND),
-        LogError::StartNotFound { folder, index, why } => {
+        EntriesError::Read { file, error } => (native_read_error(file, error), AROUND),
+        EntriesError::StartNotFound { folder, index, why } => {
             let folder = folder.display();
             let what = format!("{folder}: the WAL has no snapshot record at index {index}");
             match why {
@@ -183,30 +183,32 @@ pub(super) fn diagnose(error: &LogError) -> Diagnostic {
 }
 
 /// Returns the lines that etcd-dump-logs prints.
-fn go_log_error(error: &LogError) -> String {
+fn go_log_error(error: &EntriesError) -> String {
     let opening =
         |error: &OpenError| format!("Failed opening WAL: [openAtIndex] {}", go_open(error));
     fatal(&match error {
-        LogError::SnapFolder { folder, source } => {
+        EntriesError::SnapFolder { folder, source } => {
             format!("Failed loading snapshot: {}", go_directory_error(folder, source))
         }
-        LogError::Snap(error) => format!("Failed loading snapshot: {}", go_snap(error)),
+        EntriesError::Snap(error) => format!("Failed loading snapshot: {}", go_snap(error)),
         // Go can open a directory as a file, and fails only on the read.
-        LogError::Open(OpenError::Disk(DiskError::Directory { file })) => {
+        EntriesError::Open(OpenError::Disk(DiskError::Directory { file })) => {
             format!("Failed reading WAL: read {}: is a directory", file.display())
         }
-        LogError::Open(error) => opening(error),
-        LogError::Before { folder, index, .. } => {
+        EntriesError::Open(error) => opening(error),
+        EntriesError::Before { folder, index, .. } => {
             opening(&OpenError::NotFound { folder: folder.clone(), index: *index })
         }
-        LogError::Read { error: ReadAllError::Payload { bad, kind, .. }, .. } => {
+        EntriesError::Read { error: ReadAllError::Payload { bad, kind, .. }, .. } => {
             // etcd-dump-logs panics in `pbutil.MustUnmarshal`. The stack trace is omitted.
             return format!("panic: unmarshal should never fail ({})\n", go_payload(bad, *kind));
         }
-        LogError::Read { file, error } => {
+        EntriesError::Read { file, error } => {
             format!("Failed reading WAL: {}", go_read_all(file, error))
         }
-        LogError::StartNotFound { .. } => "Failed reading WAL: wal: snapshot not found".to_owned(),
+        EntriesError::StartNotFound { .. } => {
+            "Failed reading WAL: wal: snapshot not found".to_owned()
+        }
     })
 }
 

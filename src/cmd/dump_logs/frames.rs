@@ -15,8 +15,8 @@ use crate::cmd::output::{Color, fit};
 use crate::cmd::{Exit, Mode};
 use crate::format::request_text::EntryText;
 use crate::inspect::logs::{
-    Content, CrcCheck, FrameEvent, Health, Log, Position, RecordKind, Remainder, Severity,
-    StoredFrame,
+    Content, CrcCheck, FrameEvent, Log, Position, RecordKind, Remainder, Severity, StoredFrame,
+    WalHealth,
 };
 
 const HEADING: &str = "  OFFSET   LENGTH  PAD  TYPE      CRC       CHECK  SUMMARY";
@@ -129,14 +129,14 @@ impl Printer<'_> {
         }
     }
 
-    fn verdict(&self, health: Health, out: &mut dyn Write) -> io::Result<()> {
+    fn verdict(&self, health: WalHealth, out: &mut dyn Write) -> io::Result<()> {
         let frames = self.frames;
         let segments = self.segments;
         let (name, color, text) = match health {
-            Health::Sound => ("sound", Color::Success, "no damage found"),
-            Health::Torn => ("torn", Color::Warning, "the last write is torn"),
-            Health::Unknown => ("unknown", Color::Warning, "cannot tell"),
-            Health::Damaged => ("damaged", Color::Failure, "damaged"),
+            WalHealth::Sound => ("sound", Color::Success, "no damage found"),
+            WalHealth::Torn => ("torn", Color::Warning, "the last write is torn"),
+            WalHealth::Unknown => ("unknown", Color::Warning, "cannot tell"),
+            WalHealth::Damaged => ("damaged", Color::Failure, "damaged"),
         };
         if self.is_json {
             return writeln!(

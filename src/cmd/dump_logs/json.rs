@@ -16,7 +16,7 @@ use std::io::Write;
 use crate::cmd::output::{Encoding, plain};
 use crate::cmd::{Exit, Mode};
 use crate::inspect::logs::{
-    ConfChange, Content, Entry, EntryKind, Health, try_each_entry, workers,
+    ConfChange, Content, Entry, EntryKind, WalHealth, try_each_entry, workers,
 };
 use crate::pb::fields::ETCDSERVERPB_INTERNALRAFTREQUEST as REQUEST;
 use crate::pb::json::{bytes_member, string, write};
@@ -146,11 +146,11 @@ pub(super) fn damage(
     out: &mut Vec<u8>,
     segment: &str,
     offset: Option<u64>,
-    health: Health,
+    health: WalHealth,
     what: &str,
 ) {
-    head(out, if health == Health::Unknown { "doubt" } else { "damage" }, segment, offset);
-    let torn = health == Health::Torn;
+    head(out, if health == WalHealth::Unknown { "doubt" } else { "damage" }, segment, offset);
+    let torn = health == WalHealth::Torn;
     out.extend_from_slice(format!(r#","torn":{torn},"what":"#).as_bytes());
     string(out, what);
     out.extend_from_slice(b"}\n");

@@ -13,7 +13,7 @@ use super::{Paths, kubernetes, select};
 use crate::base::go;
 use crate::cmd::compat::go_log::log_date;
 use crate::cmd::{Exit, Mode};
-use crate::inspect::logs::{Entries, Entry, Position, try_each_entry, workers};
+use crate::inspect::logs::{Entry, Position, WalEntries, try_each_entry, workers};
 
 pub(super) fn dump(
     options: &Options,
@@ -23,7 +23,7 @@ pub(super) fn dump(
     errors: &mut dyn Write,
 ) -> Result<Exit, DumpError> {
     let opened = open(options, paths, &mut Notes { mode, paths, out, errors }, true)?;
-    let Entries { log, summary, .. } = &opened;
+    let WalEntries { log, summary, .. } = &opened;
     let metadata = summary.metadata.unwrap_or_default();
     let state = &summary.hard_state;
     writeln!(
@@ -78,7 +78,7 @@ pub(super) fn dump(
 
 /// Ends a listing of entries. In native mode, it reports the verdict on the log.
 pub(super) fn finish(
-    entries: &Entries,
+    entries: &WalEntries,
     mode: Mode,
     paths: &Paths,
     out: &mut dyn Write,

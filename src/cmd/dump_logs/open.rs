@@ -9,7 +9,8 @@ use super::{Paths, path_for_mode};
 use crate::cmd::Mode;
 use crate::cmd::output::Encoding;
 use crate::inspect::logs::{
-    After, Entries, Found, Log, LogError, Rules, SnapError, SnapshotRecord, Step, Summary,
+    After, EntriesError, Found, Log, OpeningStep, ReadRules, SnapError, SnapshotRecord, Summary,
+    WalEntries,
 };
 use crate::pb::raftpb::ConfState;
 
@@ -80,29 +81,33 @@ impl Notes<'_> {
     }
 
     /// Prints one step of the choice. With `text`, that includes the header lines.
-    fn step(&mut self, step: &Step, text: bool) -> Result<(), DumpError> {
+    fn step(&mut self, step: &OpeningStep, text: bool) -> Result<(), DumpError> {
         match step {
-            Step::FellBack(cause) => {
+            OpeningStep::FellBack(cause) => {
                 let cause = diagnose(cause).text;
                 self.note(format_args!(
                     "entries before the newest snapshot were skipped: {cause}"
                 ))?;
             }
-            Step::SearchedSnapFiles(found) => self.snapshots(found)?,
-            Step::NoSnapFile(index) if self.mode == Mode::Native => self.note(format_args!(
-                "the snapshot at index {index} has no .snap file, which is normal for etcd 3.8"
-            ))?,
-            Step::StartsAfterSnapshot(snapshot) if text => {
+            OpeningStep::SearchedSnapFiles(found) => self.snapshots(found)?,
+            OpeningStep::NoSnapFile(index) if self.mode == Mode::Native => {
+                self.note(format_args!(
+                    "the snapshot at index {index} has no .snap file, which is normal for etcd 3.8"
+                ))?
+            }
+            OpeningStep::StartsAfterSnapshot(snapshot) if text => {
                 snapshot_lines(self.out, snapshot.as_ref())?;
             }
-            Step::StartsAfterIndex(index) if text => {
+            OpeningStep::StartsAfterIndex(index) if text => {
                 writeln!(self.out, "Start dumping log entries from index {index}.")?;
             }
-            Step::Ignored(files) => self.segments(files)?,
-            Step::Rewrites(index) => self.note(format_args!(
+            OpeningStep::Ignored(files) => self.segments(files)?,
+            OpeningStep::Rewrites(index) => self.note(format_args!(
                 "this segment also rewrites the log from entry {index}; --all shows those entries"
             ))?,
-            Step::NoSnapFile(_) | Step::StartsAfterSnapshot(_) | Step::StartsAfterIndex(_) => {}
+            OpeningStep::NoSnapFile(_)
+            | OpeningStep::StartsAfterSnapshot(_)
+            | OpeningStep::StartsAfterIndex(_) => {}
         }
         Ok(())
     }
@@ -141,7 +146,7 @@ pub(super) fn open(
     paths: &Paths,
     notes: &mut Notes<'_>,
     text: bool,
-) -> Result<Entries, DumpError> {
+) -> Result<WalEntries, DumpError> {
     let is_native = notes.mode == Mode::Native;
     let named = paths.snap.as_ref().zip(options.start_snap.as_ref());
     let named = named.map(|(folder, name)| path_for_mode(notes.mode, folder.join(name)));
@@ -151,11 +156,11 @@ pub(super) fn open(
         (None, None) if is_native && options.anywhere() => After::Nothing,
         (None, None) => After::NewestSnapshot,
     };
-    let rules = if is_native { Rules::Native } else { Rules::EtcdDumpLogs };
+    let rules = if is_native { ReadRules::Native } else { ReadRules::EtcdDumpLogs };
     let mut steps = Vec::new();
-    let entries = Entries::open(paths.source(options), after, rules, &mut steps);
+    let entries = WalEntries::open(paths.source(options), after, rules, &mut steps);
     steps.iter().try_for_each(|step| notes.step(step, text))?;
-    if let (Err(LogError::Snap(error)), Some(file)) = (&entries, &named) {
+    if let (Err(EntriesError::Snap(error)), Some(file)) = (&entries, &named) {
         notes.named_snapshot(file, error)?;
     }
     let entries = entries?;

@@ -8,7 +8,7 @@ use crate::cmd::input::Opened;
 use crate::cmd::output::escape_controls;
 use crate::format::data_dir::layout;
 use crate::inspect;
-use crate::inspect::logs::Source;
+use crate::inspect::logs::WalLocation;
 
 pub(super) struct Paths {
     /// `None` if only a WAL was given.
@@ -39,10 +39,10 @@ impl Paths {
         }
     }
 
-    pub(super) fn source(&self, options: &Options) -> Source<'_> {
+    pub(super) fn source(&self, options: &Options) -> WalLocation<'_> {
         let wal = &self.wal;
         let snap = self.snap.as_deref();
-        Source { wal, is_segment: self.is_segment, snap, no_mmap: options.no_mmap }
+        WalLocation { wal, is_segment: self.is_segment, snap, no_mmap: options.no_mmap }
     }
 
     pub(super) fn of(options: &Options, mode: Mode, input: Option<Opened>) -> Self {

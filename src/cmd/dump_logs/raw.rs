@@ -7,7 +7,7 @@ use std::{panic, thread};
 
 use crate::cmd::{Exit, Mode};
 use crate::inspect::logs::{
-    BreakKind, Content, Located, Log, OpenError, RawLog, RecordKind, Verdict, open_raw,
+    BreakKind, Content, Located, Log, OpenError, RawLog, RecordKind, WalVerdict, open_raw,
 };
 use crate::pb::fields::{
     ETCDSERVERPB_METADATA, Message, RAFTPB_ENTRY, RAFTPB_HARDSTATE, WALPB_SNAPSHOT,
@@ -120,7 +120,7 @@ pub(super) fn dump(
 
 /// The check is a second pass, so it runs beside the listing. The thread is not scoped, because
 /// a closed pipe must end the program at once.
-fn start_check(log: Arc<Log>) -> thread::JoinHandle<Verdict> {
+fn start_check(log: Arc<Log>) -> thread::JoinHandle<WalVerdict> {
     thread::spawn(move || log.verdict())
 }
 

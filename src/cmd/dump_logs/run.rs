@@ -14,9 +14,9 @@ use crate::cmd::output::Escaping;
 use crate::cmd::output::{self, OutputOptions, Show};
 use crate::cmd::{Error, Exit, Mode, Output, Progress, completion, input};
 use crate::format::data_dir::Kind as PathKind;
-use crate::format::input::{Options as InputOptions, Subject};
+use crate::format::input::{InputOptions, InputSubject};
 use crate::inspect::expect_data_dir;
-use crate::inspect::logs::LogError;
+use crate::inspect::logs::EntriesError;
 use crate::inspect::snap::SnapReport;
 
 /// Runs `ek-dump-logs`. The first argument is the program name, which selects the mode.
@@ -53,7 +53,8 @@ pub fn run(args: &[OsString]) -> Exit {
     if mode == Mode::Native
         && let Some(path) = &mut options.data_dir
     {
-        let unpacking = InputOptions { subject: Subject::RaftFiles, ..options.input.options() };
+        let unpacking =
+            InputOptions { subject: InputSubject::RaftFiles, ..options.input.options() };
         match input::open(path, &unpacking, WalChoice::of(options.wal_dir.as_deref()), mode) {
             Ok(opened) => {
                 *path = opened.path().to_owned();
@@ -145,20 +146,20 @@ fn dump_snap(
 ) -> Result<Exit, DumpError> {
     let name = paths.input.as_ref().and_then(|input| input.name_of(file));
     let report = SnapReport::read(file, name.as_deref().unwrap_or(file), options.no_mmap)
-        .map_err(LogError::Snap)?;
+        .map_err(EntriesError::Snap)?;
     let format = match options.format {
-        Format::Simple | Format::Table => output::Format::Simple,
-        Format::Json => output::Format::Json,
-        Format::Ndjson => output::Format::Ndjson,
+        Format::Simple | Format::Table => output::OutputFormat::Simple,
+        Format::Json => output::OutputFormat::Json,
+        Format::Ndjson => output::OutputFormat::Ndjson,
     };
     let output = OutputOptions::of(format);
     match format {
-        output::Format::Simple => report.simple(&output, out)?,
+        output::OutputFormat::Simple => report.simple(&output, out)?,
         _ => output.write_document(out, |out| report.json(&output, out))?,
     }
     report
         .errors
         .into_iter()
         .next()
-        .map_or(Ok(Exit::Success), |error| Err(LogError::Snap(error).into()))
+        .map_or(Ok(Exit::Success), |error| Err(EntriesError::Snap(error).into()))
 }

@@ -5,7 +5,7 @@ use std::collections::VecDeque;
 use super::args::Options;
 use super::errors::DumpError;
 use super::row::{self, Shape, Types};
-use crate::inspect::logs::{Entries, Entry, Position, Wanted, try_each_entry, workers};
+use crate::inspect::logs::{Entry, Position, WalEntries, Wanted, try_each_entry, workers};
 
 /// Returns whether an entry passes `--entry-type` and `wanted`.
 pub(super) fn matches(
@@ -23,7 +23,7 @@ pub(super) fn matches(
 pub(super) fn wanted(
     options: &Options,
     types: &Types,
-    opened: &Entries,
+    opened: &WalEntries,
 ) -> Result<Wanted, DumpError> {
     let mut wanted = options.wanted().with_revocations_in(&opened.log);
     let Some(count) = options.last else { return Ok(wanted) };

@@ -8,8 +8,10 @@ use std::process::{ChildStdout, Command, Stdio};
 use crate::base::tls::io_text;
 use crate::cmd::workload::read_logs;
 use crate::deployment::server_config::Flag;
-use crate::deployment::server_log::{self, LogReader, Options, Report, StarterError, Time};
-use crate::deployment::{Installer, Root, Settings};
+use crate::deployment::server_log::{
+    self, LogReader, LogTimeRange, ServerLogReport, StarterError, Time,
+};
+use crate::deployment::{Installer, MemberSettings, NodeRoot};
 
 /// Bounds the time that `journalctl`, `docker logs` and `kubectl logs` take.
 const MAX_LOG_LINES: u32 = 100_000;
@@ -48,7 +50,10 @@ impl From<server_log::Error> for NoLog {
 }
 
 /// Reads the log from where the installer keeps it. The error says where that is.
-pub(in crate::cmd) fn read_log(settings: &Settings, now: Time) -> Result<Report, NoLog> {
+pub(in crate::cmd) fn read_log(
+    settings: &MemberSettings,
+    now: Time,
+) -> Result<ServerLogReport, NoLog> {
     read_first_source(settings, now).map_err(|absence| {
         let mut files = settings.log_files().into_iter().flat_map(|it| settings.locate(&it));
         match files.find_map(|file| is_file(&file).err()) {
@@ -59,9 +64,9 @@ pub(in crate::cmd) fn read_log(settings: &Settings, now: Time) -> Result<Report,
 }
 
 /// Reads etcd's log file if one is visible, and otherwise the output of its process.
-fn read_first_source(settings: &Settings, now: Time) -> Result<Report, NoLog> {
+fn read_first_source(settings: &MemberSettings, now: Time) -> Result<ServerLogReport, NoLog> {
     let root = &settings.root;
-    let mut reader = LogReader::new(Options::new(now));
+    let mut reader = LogReader::new(LogTimeRange::new(now));
     let outputs = settings.list(Flag::LogOutputs);
     let mut files =
         outputs.iter().filter(|it| !it.starts_with("/dev/")).flat_map(|it| settings.locate(it));
@@ -102,7 +107,11 @@ fn read_first_source(settings: &Settings, now: Time) -> Result<Report, NoLog> {
 }
 
 /// Reads a journal that is the only source.
-fn report_from_journal(unit: &str, root: &Root, mut reader: LogReader) -> Result<Report, NoLog> {
+fn report_from_journal(
+    unit: &str,
+    root: &NodeRoot,
+    mut reader: LogReader,
+) -> Result<ServerLogReport, NoLog> {
     let name = read_journal(unit, root, &mut reader)?;
     if rustix::process::geteuid().is_root() {
         return finish(reader, &name);
@@ -112,7 +121,7 @@ fn report_from_journal(unit: &str, root: &Root, mut reader: LogReader) -> Result
         .map_err(|absence| NoLog { is_denied: absence.starter_errors.is_empty(), ..absence })
 }
 
-fn finish(reader: LogReader, place: &str) -> Result<Report, NoLog> {
+fn finish(reader: LogReader, place: &str) -> Result<ServerLogReport, NoLog> {
     reader.finish().map_err(|error| NoLog {
         reason: format!("found no record of etcd in {place}"),
         ..error.into()
@@ -137,7 +146,7 @@ fn read_file(file: &Path, reader: &mut LogReader) -> Result<(), NoLog> {
 }
 
 /// Returns a name for the journal of `unit`.
-fn read_journal(unit: &str, root: &Root, reader: &mut LogReader) -> Result<String, String> {
+fn read_journal(unit: &str, root: &NodeRoot, reader: &mut LogReader) -> Result<String, String> {
     with_journal(unit, root, |name, output| {
         reader.read(name, output);
     })
@@ -146,7 +155,7 @@ fn read_journal(unit: &str, root: &Root, reader: &mut LogReader) -> Result<Strin
 /// Passes a name for the journal of `unit` and its text to `read`, and returns that name.
 pub(super) fn with_journal(
     unit: &str,
-    root: &Root,
+    root: &NodeRoot,
     read: impl FnOnce(&str, ChildStdout),
 ) -> Result<String, String> {
     let mut command = Command::new("journalctl");

@@ -4,11 +4,11 @@ use std::fs::File;
 use std::io::{BufRead as _, BufReader, Read};
 
 use super::etcd::with_journal;
-use crate::base::excerpt::{Excerpt, Origin};
-use crate::deployment::Root;
+use crate::base::excerpt::{Excerpt, TextOrigin};
+use crate::deployment::NodeRoot;
 
 /// Quotes the error from the journal, or else from the log file of a node without systemd.
-pub(in crate::cmd) fn kubelet_error(root: &Root) -> Option<String> {
+pub(in crate::cmd) fn kubelet_error(root: &NodeRoot) -> Option<String> {
     let mut found = None;
     _ = with_journal("kubelet.service", root, |name, output| found = last_error(name, output));
     found.or_else(|| {
@@ -23,7 +23,7 @@ fn last_error(name: &str, log: impl Read) -> Option<String> {
     let line = lines.filter(|line| concerns_start(line)).last()?;
     // An error can end with a dump of the Pod, whose variables may hold passwords.
     let text: String = line.chars().filter(|c| *c != '\\').take_while(|c| *c != '{').collect();
-    let text = Excerpt::new(&text, Origin::Runtime);
+    let text = Excerpt::new(&text, TextOrigin::Runtime);
     Some(format!("the kubelet's last error about etcd, in {name}: {text}"))
 }
 

@@ -5,16 +5,16 @@ use std::fs::File;
 use std::path::Path;
 use std::rc::Rc;
 
-use super::{CheckArgs, Reader};
+use super::{CheckArgs, InputReader};
 use crate::base::diagnostic::Diagnostic;
 use crate::cmd::analysis::{key_file_hint, may_be_error_message, misnamed_map};
 use crate::cmd::input::{InputArgs, Opened, WalChoice, open_for_checks};
 use crate::cmd::output::escape_controls;
 use crate::cmd::{Error, Exit, Mode};
-use crate::format::input::Options;
+use crate::format::input::InputOptions;
 use crate::inspect::Opening;
-use crate::inspect::analysis::{FileSource, Rows};
-use crate::keys::analysis::Source;
+use crate::inspect::analysis::{FileSource, StoredRevisions};
+use crate::keys::analysis::KeySource;
 use crate::keys::key_file::export::ReadError;
 use crate::keys::key_file::seed::{KeyFile, Verify};
 
@@ -33,7 +33,7 @@ pub(crate) enum StoredKeys<'a> {
 }
 
 impl<'a> StoredKeys<'a> {
-    pub(crate) fn source(self) -> &'a dyn Source {
+    pub(crate) fn source(self) -> &'a dyn KeySource {
         match self {
             Self::Database(database) => database,
             Self::File(file) => file,
@@ -42,16 +42,16 @@ impl<'a> StoredKeys<'a> {
 }
 
 impl KeyInput {
-    /// Like [`Reader::source`], but also accepts a key file.
+    /// Like [`InputReader::source`], but also accepts a key file.
     ///
     /// It warns if a key file seems to be incomplete.
     pub(crate) fn open(
         argument: &OsStr,
         wal_dir: Option<&Path>,
         verify: Verify,
-        reader: &Reader,
+        reader: &InputReader,
     ) -> Result<Self, Error> {
-        let options = Options { accepts_json: true, ..reader.options.clone() };
+        let options = InputOptions { accepts_json: true, ..reader.options.clone() };
         let wal = WalChoice::of(wal_dir);
         let input = reader.open(open_for_checks, Path::new(argument), wal, &options)?;
         if !KeyFile::is_text(input.path()) {
@@ -77,7 +77,7 @@ impl KeyInput {
     }
 
     /// Calls `read` on the keys at the value of a revision flag. 0 means the newest revision.
-    pub(crate) fn read<C: AsRef<Reader>, T>(
+    pub(crate) fn read<C: AsRef<InputReader>, T>(
         &self,
         flags: CheckArgs,
         revision: i64,
@@ -86,7 +86,7 @@ impl KeyInput {
     ) -> Result<T, Error> {
         match self {
             Self::Database(input) => input.read(flags, context, |database, context| {
-                let rows = Rows::open(database)?;
+                let rows = StoredRevisions::open(database)?;
                 read(StoredKeys::Database(&file_source(&rows, revision)?), context)
             }),
             Self::File(file) if revision == 0 || revision == file.revision() => {
@@ -101,7 +101,7 @@ impl KeyInput {
 }
 
 /// Resolves a revision flag. The error names the revisions that the database has.
-pub(crate) fn resolve(rows: &Rows<'_>, revision: i64) -> Result<i64, Error> {
+pub(crate) fn resolve(rows: &StoredRevisions<'_>, revision: i64) -> Result<i64, Error> {
     rows.resolve(revision).map_err(|error| {
         let first = rows.compact_revision().max(1);
         let last = rows.revision();
@@ -111,7 +111,10 @@ pub(crate) fn resolve(rows: &Rows<'_>, revision: i64) -> Result<i64, Error> {
 }
 
 /// Opens the database at the value of a revision flag.
-pub(crate) fn file_source<'r>(rows: &'r Rows<'r>, revision: i64) -> Result<FileSource<'r>, Error> {
+pub(crate) fn file_source<'r>(
+    rows: &'r StoredRevisions<'r>,
+    revision: i64,
+) -> Result<FileSource<'r>, Error> {
     Ok(FileSource::new(rows, resolve(rows, revision)?)?)
 }
 
@@ -126,7 +129,7 @@ pub(crate) fn read_backup<T>(
 ) -> Result<T, Error> {
     crate::base::os::signals::exit_on_sigbus(Exit::CannotTell.code());
     let opening = Opening { temporary: std::env::temp_dir(), ..Opening::default() };
-    let mut reader = Reader::new(Mode::Native, opening, flags.options());
+    let mut reader = InputReader::new(Mode::Native, opening, flags.options());
     reader.accepts_wal_dir = false;
     reader.options.accepts_unknown = force;
     // Scripts pass --force to `revert` for other reasons, and must not write a damaged value.

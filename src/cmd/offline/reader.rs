@@ -12,16 +12,16 @@ use crate::cmd::analysis::note;
 use crate::cmd::compat::go_error;
 use crate::cmd::input::{self, Opened, WalChoice, damage_hint};
 use crate::cmd::{Error, ErrorKind, Mode};
-use crate::format::input::{History, Options, Subject};
+use crate::format::input::{HistoryRetention, InputOptions, InputSubject};
 use crate::inspect::{self, Opening};
 
 type InputOpener =
-    fn(&Path, &Options, WalChoice<'_>, Mode) -> Result<Opened, crate::format::input::Error>;
+    fn(&Path, &InputOptions, WalChoice<'_>, Mode) -> Result<Opened, crate::format::input::Error>;
 
-pub(crate) struct Reader {
+pub(crate) struct InputReader {
     pub(super) mode: Mode,
     pub(crate) opening: Opening,
-    pub(crate) options: Options,
+    pub(crate) options: InputOptions,
     /// Whether the command has `--wal-dir`, so that a message can name it.
     pub(crate) accepts_wal_dir: bool,
     /// Whether a wrong SHA-256 is an error even with `--force`.
@@ -32,14 +32,14 @@ pub(crate) struct Reader {
     inputs: RefCell<Vec<Rc<Opened>>>,
 }
 
-impl AsRef<Self> for Reader {
+impl AsRef<Self> for InputReader {
     fn as_ref(&self) -> &Self {
         self
     }
 }
 
-impl Reader {
-    pub(crate) fn new(mode: Mode, opening: Opening, options: Options) -> Self {
+impl InputReader {
+    pub(crate) fn new(mode: Mode, opening: Opening, options: InputOptions) -> Self {
         let inputs = RefCell::default();
         Self {
             mode,
@@ -57,19 +57,19 @@ impl Reader {
         &self,
         argument: impl AsRef<OsStr>,
         wal_dir: Option<&Path>,
-        subject: Subject,
+        subject: InputSubject,
     ) -> Result<Rc<Opened>, Error> {
-        let options = Options { subject, ..self.options.clone() };
+        let options = InputOptions { subject, ..self.options.clone() };
         self.open(input::open, Path::new(&argument), WalChoice::of(wal_dir), &options)
     }
 
-    /// Like [`Reader::input`], but does not look for a WAL.
+    /// Like [`InputReader::input`], but does not look for a WAL.
     pub(crate) fn input_without_wal(
         &self,
         argument: impl AsRef<OsStr>,
-        subject: Subject,
+        subject: InputSubject,
     ) -> Result<Rc<Opened>, Error> {
-        let options = Options { subject, ..self.options.clone() };
+        let options = InputOptions { subject, ..self.options.clone() };
         self.open(input::open, Path::new(&argument), WalChoice::Unused, &options)
     }
 
@@ -80,26 +80,26 @@ impl Reader {
         &self,
         argument: &Path,
         wal_dir: Option<&Path>,
-        history: History,
+        history: HistoryRetention,
     ) -> Result<Rc<Opened>, Error> {
-        let options = Options { history, ..self.options.clone() };
+        let options = InputOptions { history, ..self.options.clone() };
         self.open(input::open_for_checks, argument, WalChoice::of(wal_dir), &options)
     }
 
-    /// Like [`Reader::input_with`], but requires a database, snapshot or data directory.
+    /// Like [`InputReader::input_with`], but requires a database, snapshot or data directory.
     pub(crate) fn source(
         &self,
         argument: impl AsRef<OsStr>,
         wal_dir: Option<&Path>,
     ) -> Result<Rc<Opened>, Error> {
-        let input = self.input_with(Path::new(&argument), wal_dir, History::Keep)?;
+        let input = self.input_with(Path::new(&argument), wal_dir, HistoryRetention::Keep)?;
         self.check_kind(&input)?;
         Ok(input)
     }
 
     /// Returns the readable path of a database, snapshot or data directory whose WAL is not read.
     pub(crate) fn database(&self, argument: impl AsRef<OsStr>) -> Result<PathBuf, Error> {
-        let input = self.input_without_wal(argument, Subject::Keys)?;
+        let input = self.input_without_wal(argument, InputSubject::Keys)?;
         self.check_kind(&input)?;
         if self.mode == Mode::Native {
             input::warn_about_lost_meta(&input);
@@ -113,7 +113,7 @@ impl Reader {
         open: InputOpener,
         argument: &Path,
         wal: WalChoice<'_>,
-        options: &Options,
+        options: &InputOptions,
     ) -> Result<Rc<Opened>, Error> {
         match self.mode {
             Mode::Native => Ok(self.keep(open(argument, options, wal, self.mode)?)),
@@ -164,7 +164,8 @@ impl Reader {
         self.inputs.borrow().iter().fold(text.to_owned(), |text, input| input.display(&text))
     }
 
-    /// Applies [`Reader::display`] to the messages of a report, which may quote a reader's error.
+    /// Applies [`InputReader::display`] to the messages of a report, which may quote a reader's
+    /// error.
     pub(crate) fn name_inputs<'a>(&self, messages: impl IntoIterator<Item = &'a mut String>) {
         for message in messages {
             *message = self.display(message);

@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use super::{Reader, salvage_hint};
+use super::{InputReader, salvage_hint};
 use crate::base::diagnostic::Diagnostic;
 use crate::base::text::count;
 use crate::cmd::input::{Opened, describe_truncation, warn_about_lost_meta};
@@ -12,8 +12,10 @@ use crate::inspect::restored::member_around;
 use crate::inspect::verify::VerifyError;
 use crate::inspect::{Database, DiskError};
 use crate::maintain::{DefragError, LockError, RestoreError};
-use crate::recovery::source::{self, Accept, Checks, LossKind, Refusal, SourceError, Usage};
-use crate::recovery::{Input, WalHistory, WalUse, with_wal_history};
+use crate::recovery::source::{
+    self, AcceptedLosses, CheckedInputError, Checks, InputUsage, LossKind, RefusedInput,
+};
+use crate::recovery::{RecoveryInput, WalHistory, WalUse, with_wal_history};
 
 // The flags that say how much of an input a reader requires.
 #[derive(Debug, Clone, Copy, Default, clap::Args)]
@@ -32,30 +34,30 @@ pub(crate) struct CheckArgs {
 impl CheckArgs {
     pub(crate) fn checks(self) -> Checks<'static> {
         let Self { force, replay, include_uncommitted } = self;
-        let accept = if force { Accept::Everything } else { Accept::Nothing };
-        Checks { accept, replay, include_uncommitted, ..Checks::new(Usage::Read) }
+        let accept = if force { AcceptedLosses::Everything } else { AcceptedLosses::Nothing };
+        Checks { accept, replay, include_uncommitted, ..Checks::new(InputUsage::Read) }
     }
 }
 
-type Opener = fn(Input<'_>, Checks<'_>) -> Result<source::Source, SourceError>;
+type Opener = fn(RecoveryInput<'_>, Checks<'_>) -> Result<source::CheckedInput, CheckedInputError>;
 
 impl Opened {
     /// Checks the input, replays its WAL, and prints the warnings.
     pub(crate) fn open_source(
         &self,
         checks: Checks<'_>,
-        reader: &Reader,
-    ) -> Result<source::Source, Error> {
+        reader: &InputReader,
+    ) -> Result<source::CheckedInput, Error> {
         self.open_with(source::open, checks, reader)
     }
 
     /// Like [`Self::open_source`], without the replay.
-    pub(crate) fn check(&self, checks: Checks<'_>, reader: &Reader) -> Result<(), Error> {
+    pub(crate) fn check(&self, checks: Checks<'_>, reader: &InputReader) -> Result<(), Error> {
         self.open_with(source::check, checks, reader).map(drop)
     }
 
     /// Calls `read` on a view of the database that does not change. `read` also gets the `context`.
-    pub(crate) fn read<C: AsRef<Reader>, T>(
+    pub(crate) fn read<C: AsRef<InputReader>, T>(
         &self,
         flags: CheckArgs,
         context: &mut C,
@@ -66,7 +68,7 @@ impl Opened {
     }
 
     /// Checks the input, and calls `read` with the history of the database and the WAL together.
-    pub(crate) fn open_wal_history<C: AsRef<Reader>, T>(
+    pub(crate) fn open_wal_history<C: AsRef<InputReader>, T>(
         &self,
         flags: CheckArgs,
         usage: WalUse,
@@ -82,15 +84,16 @@ impl Opened {
     }
 
     /// Like [`Self::open_wal_history`], for an input that is already open as `source`.
-    pub(crate) fn read_wal_history<C: AsRef<Reader>, T>(
+    pub(crate) fn read_wal_history<C: AsRef<InputReader>, T>(
         &self,
-        source: &source::Source,
+        source: &source::CheckedInput,
         usage: WalUse,
         context: &mut C,
         read: impl FnOnce(&WalHistory<'_>, &mut C) -> Result<T, Error>,
     ) -> Result<T, Error> {
         let opening = context.as_ref().opening.clone();
-        let input = Input { path: source.member().unwrap_or(self.path()), ..self.files(&opening) };
+        let input =
+            RecoveryInput { path: source.member().unwrap_or(self.path()), ..self.files(&opening) };
         let progress = Progress::start(context.as_ref().mode, "reading the WAL");
         with_wal_history(input, usage, source.includes_uncommitted(), |history| {
             drop(progress);
@@ -105,8 +108,8 @@ impl Opened {
         &self,
         open: Opener,
         checks: Checks<'_>,
-        reader: &Reader,
-    ) -> Result<source::Source, Error> {
+        reader: &InputReader,
+    ) -> Result<source::CheckedInput, Error> {
         let path = self.path();
         if self.wal_dir().is_some() && !path.is_dir() && member_around(path).is_none() {
             let flag = wal_flag(checks.usage);
@@ -114,7 +117,7 @@ impl Opened {
         }
         let checks =
             Checks { omitted: self.omission(), requires_hash: reader.requires_hash, ..checks };
-        if checks.usage == Usage::Read {
+        if checks.usage == InputUsage::Read {
             yield_locks_while_blocked();
         }
         let progress = Progress::start(reader.mode, "verifying");
@@ -130,40 +133,50 @@ impl Opened {
     }
 
     /// Says what a configured WAL has added, because it can be newer than the user expects.
-    fn note_replay(&self, source: Option<&source::Source>, checks: Checks<'_>, reader: &Reader) {
+    fn note_replay(
+        &self,
+        source: Option<&source::CheckedInput>,
+        checks: Checks<'_>,
+        reader: &InputReader,
+    ) {
         if checks.replay == Some(false) {
             return;
         }
         let Some(mut text) = self.describe_configured_wal() else { return };
-        if let Some(replayed) = source.and_then(source::Source::replayed)
+        if let Some(replayed) = source.and_then(source::CheckedInput::replayed)
             && replayed.to > replayed.from
         {
             text += &format!("; applied {}", count(replayed.to - replayed.from, "entry"));
-            if checks.usage == Usage::Read && reader.input_flags.is_some() {
+            if checks.usage == InputUsage::Read && reader.input_flags.is_some() {
                 text += ", which --replay=false leaves out";
             }
         }
         reader.note(Diagnostic::lone_note(text));
     }
 
-    fn explain(&self, error: SourceError, usage: Usage, reader: &Reader) -> Error {
+    fn explain(&self, error: CheckedInputError, usage: InputUsage, reader: &InputReader) -> Error {
         match error {
-            SourceError::Refused(refusal) => self.explain_refusal(&refusal, usage, reader),
-            SourceError::UncommittedDelete { .. } if reader.input_flags.is_none() => {
+            CheckedInputError::Refused(refusal) => self.explain_refusal(&refusal, usage, reader),
+            CheckedInputError::UncommittedDelete { .. } if reader.input_flags.is_none() => {
                 Error::new(error).hint("to leave out the uncommitted entries, add --force")
             }
-            SourceError::UncommittedDelete { .. } => explain_uncommitted(error),
-            SourceError::InUse { file } if usage == Usage::Defragment => {
+            CheckedInputError::UncommittedDelete { .. } => explain_uncommitted(error),
+            CheckedInputError::InUse { file } if usage == InputUsage::Defragment => {
                 let error = DefragError::Lock(LockError::Disk(DiskError::Locked { file }));
                 super::defrag_error(self.path(), &error)
             }
-            SourceError::InUse { file } => RestoreError::InUse { file }.into(),
-            SourceError::Unreadable(VerifyError::Open(error)) => error.into(),
-            SourceError::Unreadable(error) => Error::new(error),
+            CheckedInputError::InUse { file } => RestoreError::InUse { file }.into(),
+            CheckedInputError::Unreadable(VerifyError::Open(error)) => error.into(),
+            CheckedInputError::Unreadable(error) => Error::new(error),
         }
     }
 
-    fn explain_refusal(&self, refusal: &Refusal, usage: Usage, reader: &Reader) -> Error {
+    fn explain_refusal(
+        &self,
+        refusal: &RefusedInput,
+        usage: InputUsage,
+        reader: &InputReader,
+    ) -> Error {
         let mut error = Error::new(refusal);
         let name = reader.name_of(&refusal.path);
         let flags = reader.input_flags.as_deref().unwrap_or_default();
@@ -187,19 +200,19 @@ impl Opened {
                 .hint(salvage);
         }
         let force = match usage {
-            Usage::Read => "to read it as it is, add --force",
-            Usage::Serve | Usage::Restore => "to restore it as it is, add --force",
-            Usage::Defragment => "to erase what `salvage` could recover, add --force",
+            InputUsage::Read => "to read it as it is, add --force",
+            InputUsage::Serve | InputUsage::Restore => "to restore it as it is, add --force",
+            InputUsage::Defragment => "to erase what `salvage` could recover, add --force",
         };
         let is_final = refusal.has(LossKind::NoDatabase)
-            || usage == Usage::Restore && refusal.has(LossKind::Unreadable)
+            || usage == InputUsage::Restore && refusal.has(LossKind::Unreadable)
             || reader.requires_hash && refusal.has(LossKind::WrongHash);
         error.hints((!is_final).then_some(force))
     }
 }
 
 /// Adds the choices to [`SourceError::UncommittedDelete`].
-pub(crate) fn explain_uncommitted(error: SourceError) -> Error {
+pub(crate) fn explain_uncommitted(error: CheckedInputError) -> Error {
     Error::new(error).hint(
         "add --include-uncommitted=true if the delete succeeded, or --include-uncommitted=false \
          to leave out all uncommitted entries",
@@ -207,6 +220,6 @@ pub(crate) fn explain_uncommitted(error: SourceError) -> Error {
 }
 
 /// In a restore, `--wal-dir` names the output.
-fn wal_flag(usage: Usage) -> &'static str {
-    if usage == Usage::Restore { "--source-wal-dir" } else { "--wal-dir" }
+fn wal_flag(usage: InputUsage) -> &'static str {
+    if usage == InputUsage::Restore { "--source-wal-dir" } else { "--wal-dir" }
 }

@@ -71,7 +71,7 @@ impl Headed for DowngradeResponse {
         self.header.as_ref()
     }
 
-    fn members(&self, object: &mut json::Object<'_>) -> io::Result<()> {
+    fn members(&self, object: &mut json::JsonObject<'_>) -> io::Result<()> {
         object.text("version", &self.version)
     }
 }

@@ -8,7 +8,7 @@ use crate::pb::etcdserverpb::{HashKvResponse, StatusResponse};
 
 /// The result of an endpoint's health check.
 #[derive(Debug)]
-pub(crate) struct Health {
+pub(crate) struct EndpointHealth {
     pub endpoint: String,
     pub healthy: bool,
     /// The duration of the check, or `None` if no client could be created.
@@ -17,7 +17,7 @@ pub(crate) struct Health {
     pub error: String,
 }
 
-impl Health {
+impl EndpointHealth {
     fn took(&self) -> String {
         self.took.map(|took| took.to_string()).unwrap_or_default()
     }
@@ -30,7 +30,7 @@ impl Health {
 
 /// Health check results, in the order of their arrival.
 #[derive(Debug)]
-pub(crate) struct Healths(pub Vec<Health>);
+pub(crate) struct Healths(pub Vec<EndpointHealth>);
 
 impl Show for Healths {
     /// Prints the healthy endpoints. The command reports the others on stderr.
@@ -66,7 +66,7 @@ impl Show for Healths {
     }
 
     fn table(&self, output: &OutputOptions, out: &mut dyn Write) -> Result<(), ShowError> {
-        let row = |each: &Health| {
+        let row = |each: &EndpointHealth| {
             vec![each.endpoint.clone(), each.healthy.to_string(), each.took(), each.error.clone()]
         };
         let rows: Vec<_> = self.0.iter().map(row).collect();
@@ -85,13 +85,13 @@ fn list<T>(
 
 /// The status of one endpoint.
 #[derive(Debug)]
-pub(crate) struct Status {
+pub(crate) struct EndpointStatus {
     pub endpoint: String,
     pub response: StatusResponse,
 }
 
 #[derive(Debug)]
-pub(crate) struct Statuses(pub Vec<Status>);
+pub(crate) struct Statuses(pub Vec<EndpointStatus>);
 
 const STATUS_HEADINGS: [&str; 16] = [
     "endpoint",
@@ -118,7 +118,7 @@ fn size(bytes: i64) -> String {
     humanize(bytes as u64)
 }
 
-fn status_row(each: &Status) -> Vec<String> {
+fn status_row(each: &EndpointStatus) -> Vec<String> {
     let response = &each.response;
     let member = response.header.unwrap_or_default().member_id;
     let downgrade = response.downgrade_info.clone().unwrap_or_default();
@@ -190,7 +190,7 @@ impl Show for Statuses {
     }
 }
 
-fn json_status(response: &StatusResponse, object: &mut json::Object<'_>) -> io::Result<()> {
+fn json_status(response: &StatusResponse, object: &mut json::JsonObject<'_>) -> io::Result<()> {
     object.header(response.header.as_ref())?;
     object.text("version", &response.version)?;
     object.int("dbSize", response.db_size)?;
@@ -214,15 +214,15 @@ fn json_status(response: &StatusResponse, object: &mut json::Object<'_>) -> io::
 
 /// The hash of a member's keys.
 #[derive(Debug)]
-pub(crate) struct Hash {
+pub(crate) struct EndpointHash {
     pub endpoint: String,
     pub response: HashKvResponse,
 }
 
 #[derive(Debug)]
-pub(crate) struct Hashes(pub Vec<Hash>);
+pub(crate) struct EndpointHashes(pub Vec<EndpointHash>);
 
-fn hash_row(each: &Hash) -> Vec<String> {
+fn hash_row(each: &EndpointHash) -> Vec<String> {
     vec![
         each.endpoint.clone(),
         each.response.hash.to_string(),
@@ -230,7 +230,7 @@ fn hash_row(each: &Hash) -> Vec<String> {
     ]
 }
 
-impl Show for Hashes {
+impl Show for EndpointHashes {
     fn simple(&self, _output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
         self.0.iter().try_for_each(|each| writeln!(out, "{}", hash_row(each).join(", ")))
     }

@@ -2,12 +2,12 @@
 
 use std::io::{self, Write};
 
-use super::{Encoding, Report, plain, report};
+use super::{Encoding, StructuredReport, plain, report};
 use crate::cmd::Mode;
 
 /// The values of `--write-out`. etcd's tools have the first five.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, clap::ValueEnum)]
-pub(crate) enum Format {
+pub(crate) enum OutputFormat {
     Simple,
     Json,
     Fields,
@@ -24,7 +24,7 @@ pub(crate) enum Format {
     K8sYaml,
 }
 
-impl Format {
+impl OutputFormat {
     pub(crate) fn name(self) -> &'static str {
         match self {
             Self::Simple => "simple",
@@ -52,7 +52,7 @@ impl Format {
 /// Output options.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct OutputOptions {
-    pub format: Format,
+    pub format: OutputFormat,
     pub mode: Mode,
     /// `--hex`. Depending on the format, it applies to keys and values or to IDs.
     pub hex: bool,
@@ -66,7 +66,7 @@ pub(crate) struct OutputOptions {
 #[derive(Debug, thiserror::Error)]
 pub(crate) enum ShowError {
     #[error("{} not supported as output format", .0.name())]
-    Unsupported(Format),
+    Unsupported(OutputFormat),
     #[error(transparent)]
     Io(#[from] io::Error),
 }
@@ -85,19 +85,19 @@ pub(crate) trait Show {
     fn json(&self, output: &OutputOptions, out: &mut dyn Write) -> io::Result<()>;
 
     fn fields(&self, _output: &OutputOptions, _out: &mut dyn Write) -> Result<(), ShowError> {
-        Err(ShowError::Unsupported(Format::Fields))
+        Err(ShowError::Unsupported(OutputFormat::Fields))
     }
 
     fn table(&self, _output: &OutputOptions, _out: &mut dyn Write) -> Result<(), ShowError> {
-        Err(ShowError::Unsupported(Format::Table))
+        Err(ShowError::Unsupported(OutputFormat::Table))
     }
 
     fn raw(&self, _out: &mut dyn Write) -> Result<(), ShowError> {
-        Err(ShowError::Unsupported(Format::Raw))
+        Err(ShowError::Unsupported(OutputFormat::Raw))
     }
 
     fn protobuf(&self) -> Result<Vec<u8>, ShowError> {
-        Err(ShowError::Unsupported(Format::Protobuf))
+        Err(ShowError::Unsupported(OutputFormat::Protobuf))
     }
 
     /// Writes the protobuf encoding. Large responses override this to stream it.
@@ -108,31 +108,33 @@ pub(crate) trait Show {
 
 impl OutputOptions {
     /// Returns the default options for `format` in native mode.
-    pub(crate) fn of(format: Format) -> Self {
+    pub(crate) fn of(format: OutputFormat) -> Self {
         Self { format, mode: Mode::Native, hex: false, value_only: false, keys_only: false }
     }
 
     /// Writes `answer` in the selected format. JSON ends with a newline, and protobuf does not.
     pub(crate) fn show<T: Show>(&self, answer: &T, out: &mut dyn Write) -> Result<(), ShowError> {
         match self.format {
-            Format::Simple | Format::K8sJson | Format::K8sYaml => answer.simple(self, out)?,
-            Format::Json => {
+            OutputFormat::Simple | OutputFormat::K8sJson | OutputFormat::K8sYaml => {
+                answer.simple(self, out)?
+            }
+            OutputFormat::Json => {
                 answer.json(self, out)?;
                 out.write_all(b"\n")?;
             }
-            Format::Fields => answer.fields(self, out)?,
-            Format::Table => answer.table(self, out)?,
-            Format::Protobuf => answer.write_protobuf(out)?,
-            Format::Ndjson | Format::Yaml => {
+            OutputFormat::Fields => answer.fields(self, out)?,
+            OutputFormat::Table => answer.table(self, out)?,
+            OutputFormat::Protobuf => answer.write_protobuf(out)?,
+            OutputFormat::Ndjson | OutputFormat::Yaml => {
                 let mut json = Vec::new();
                 answer.json(self, &mut json)?;
                 let value = plain::plain(&json, self)?;
                 match self.format {
-                    Format::Ndjson => plain::write_lines(value, T::IS_LIST, out)?,
+                    OutputFormat::Ndjson => plain::write_lines(value, T::IS_LIST, out)?,
                     _ => plain::write_yaml(&value, out)?,
                 }
             }
-            Format::Raw => answer.raw(out)?,
+            OutputFormat::Raw => answer.raw(out)?,
         }
         Ok(())
     }
@@ -140,13 +142,17 @@ impl OutputOptions {
     /// Returns the encoding that the `json` method of an offline report uses.
     pub(crate) fn encoding(&self) -> Encoding {
         match self.format {
-            Format::Ndjson | Format::Yaml => Encoding::Plain,
+            OutputFormat::Ndjson | OutputFormat::Yaml => Encoding::Plain,
             _ => Encoding::Etcd,
         }
     }
 
     /// Writes `report` in [`Self::encoding`].
-    pub(crate) fn serialize<R: Report>(&self, report: &R, out: &mut dyn Write) -> io::Result<()> {
+    pub(crate) fn serialize<R: StructuredReport>(
+        &self,
+        report: &R,
+        out: &mut dyn Write,
+    ) -> io::Result<()> {
         match self.encoding() {
             Encoding::Etcd => Ok(serde_json::to_writer(out, report)?),
             Encoding::Plain => write!(out, "{}", report::plain::<R>(serde_json::to_value(report)?)),
@@ -159,7 +165,7 @@ impl OutputOptions {
         out: &mut dyn Write,
         write: impl FnOnce(&mut dyn Write) -> io::Result<()>,
     ) -> io::Result<()> {
-        if self.format != Format::Yaml {
+        if self.format != OutputFormat::Yaml {
             return write(out).and_then(|()| writeln!(out));
         }
         let mut json = Vec::new();
@@ -169,7 +175,7 @@ impl OutputOptions {
 
     /// Returns whether the format is a table in native mode, which has more tables than etcdctl.
     pub(crate) fn is_native_table(&self) -> bool {
-        self.format == Format::Table && self.mode == Mode::Native
+        self.format == OutputFormat::Table && self.mode == Mode::Native
     }
 
     /// Rejects the format under etcd's names, for a response that has it only in native mode.

@@ -12,19 +12,19 @@ use crate::pb::json_escape::{Escaped, Escapes};
 
 /// A JSON object that is being written. Its methods omit zero and empty values, as `omitempty`
 /// does, except for `value`, `objects`, the IDs and the `always_` methods.
-pub(crate) struct Object<'w> {
+pub(crate) struct JsonObject<'w> {
     out: &'w mut dyn Write,
     empty: bool,
     encoding: Encoding,
 }
 
-impl std::fmt::Debug for Object<'_> {
+impl std::fmt::Debug for JsonObject<'_> {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        f.debug_struct("Object").field("empty", &self.empty).finish_non_exhaustive()
+        f.debug_struct("JsonObject").field("empty", &self.empty).finish_non_exhaustive()
     }
 }
 
-impl<'w> Object<'w> {
+impl<'w> JsonObject<'w> {
     pub(crate) fn open(out: &'w mut dyn Write) -> io::Result<Self> {
         Self::open_as(Encoding::Etcd, out)
     }
@@ -103,7 +103,7 @@ impl<'w> Object<'w> {
     pub(crate) fn object(
         &mut self,
         name: &str,
-        fill: impl FnOnce(&mut Object<'_>) -> io::Result<()>,
+        fill: impl FnOnce(&mut JsonObject<'_>) -> io::Result<()>,
     ) -> io::Result<()> {
         object_as(self.encoding, self.member(name)?, fill)
     }
@@ -113,7 +113,7 @@ impl<'w> Object<'w> {
         &mut self,
         name: &str,
         items: impl IntoIterator<Item = T>,
-        mut fill: impl FnMut(&mut Object<'_>, T) -> Result<(), E>,
+        mut fill: impl FnMut(&mut JsonObject<'_>, T) -> Result<(), E>,
     ) -> Result<(), E> {
         self.member(name)?.write_all(b"[")?;
         for (at, item) in items.into_iter().enumerate() {
@@ -148,7 +148,7 @@ impl<'w> Object<'w> {
 /// Writes an object with the members that `fill` adds.
 pub(crate) fn object(
     out: &mut dyn Write,
-    fill: impl FnOnce(&mut Object<'_>) -> io::Result<()>,
+    fill: impl FnOnce(&mut JsonObject<'_>) -> io::Result<()>,
 ) -> io::Result<()> {
     object_as(Encoding::Etcd, out, fill)
 }
@@ -156,9 +156,9 @@ pub(crate) fn object(
 pub(crate) fn object_as<E: From<io::Error>>(
     encoding: Encoding,
     out: &mut dyn Write,
-    fill: impl FnOnce(&mut Object<'_>) -> Result<(), E>,
+    fill: impl FnOnce(&mut JsonObject<'_>) -> Result<(), E>,
 ) -> Result<(), E> {
-    let mut object = Object::open_as(encoding, out)?;
+    let mut object = JsonObject::open_as(encoding, out)?;
     fill(&mut object)?;
     Ok(object.close()?)
 }
@@ -167,7 +167,7 @@ pub(crate) fn object_as<E: From<io::Error>>(
 pub(crate) fn line<E: From<io::Error>>(
     encoding: Encoding,
     out: &mut dyn Write,
-    fill: impl FnOnce(&mut Object<'_>) -> Result<(), E>,
+    fill: impl FnOnce(&mut JsonObject<'_>) -> Result<(), E>,
 ) -> Result<(), E> {
     object_as(encoding, out, fill)?;
     Ok(out.write_all(b"\n")?)
@@ -211,7 +211,7 @@ pub(crate) fn text(out: &mut dyn Write, value: &[u8]) -> io::Result<()> {
 }
 
 /// Writes the fields of a response header into `object`.
-pub(crate) fn header(header: &ResponseHeader, object: &mut Object<'_>) -> io::Result<()> {
+pub(crate) fn header(header: &ResponseHeader, object: &mut JsonObject<'_>) -> io::Result<()> {
     object.uint("cluster_id", header.cluster_id)?;
     object.uint("member_id", header.member_id)?;
     object.int("revision", header.revision)?;

@@ -18,7 +18,7 @@ fn header_bytes(header: Option<&ResponseHeader>) -> Result<Vec<u8>, ShowError> {
 }
 
 /// Writes the header's fields directly into `object`, without nesting.
-fn inlined(header: Option<&ResponseHeader>, object: &mut json::Object<'_>) -> io::Result<()> {
+fn inlined(header: Option<&ResponseHeader>, object: &mut json::JsonObject<'_>) -> io::Result<()> {
     header.map_or(Ok(()), |header| json::header(header, object))
 }
 
@@ -49,12 +49,12 @@ impl Show for LeaseGrantResponse {
 
 /// A revoked lease.
 #[derive(Debug)]
-pub(crate) struct Revoked {
+pub(crate) struct RevokedLease {
     pub id: i64,
     pub response: LeaseRevokeResponse,
 }
 
-impl Revoked {
+impl RevokedLease {
     /// Returns the Go type and value that etcdctl prints in its error for `-w protobuf`.
     pub(crate) fn unmarshalled(response: &LeaseRevokeResponse) -> String {
         let header = response.header.unwrap_or_default();
@@ -76,7 +76,7 @@ impl Revoked {
     }
 }
 
-impl Show for Revoked {
+impl Show for RevokedLease {
     fn simple(&self, _output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
         writeln!(out, "lease {} revoked", lease_hex(self.id))
     }

@@ -78,12 +78,12 @@ impl Show for MemberAddResponse {
 
 /// The response to a membership change. It prints as `Member <id> <what> cluster <id>`.
 #[derive(Debug)]
-pub(crate) struct Changed<M> {
+pub(crate) struct ChangedMember<M> {
     pub id: u64,
     pub response: M,
 }
 
-/// A response type that [`Changed`] can print.
+/// A response type that [`ChangedMember`] can print.
 pub(crate) trait Change: Message {
     /// The verb phrase: `removed from`, `updated in` or `promoted in`.
     const WHAT: &'static str;
@@ -115,7 +115,7 @@ impl Change for MemberPromoteResponse {
     }
 }
 
-impl<M: Change> Show for Changed<M> {
+impl<M: Change> Show for ChangedMember<M> {
     fn simple(&self, _output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
         let cluster = self.response.parts().0.copied().unwrap_or_default().cluster_id;
         writeln!(out, "Member {:16x} {} cluster {cluster:16x}", self.id, M::WHAT)

@@ -33,11 +33,11 @@ pub(crate) use crate::pb::base64::decode as decode_base64;
 pub(crate) use crate::pb::json_encoding::Encoding;
 pub(crate) use blocked::yield_locks_while_blocked;
 pub(crate) use color::Color;
-pub(crate) use format::{Format, OutputOptions, Show, ShowError};
+pub(crate) use format::{OutputFormat, OutputOptions, Show, ShowError};
 pub(crate) use note::{Headed, Note};
 pub(crate) use range::RangeWriter;
 pub(crate) use range::write_count;
-pub(crate) use report::Report;
+pub(crate) use report::StructuredReport;
 pub(crate) use stdout::Output;
 pub(crate) use terminal::{
     Escaping, escape_for_terminal, escape_stderr, stderr, warn, write_hint, write_note,

@@ -2,7 +2,7 @@
 
 use std::io::{self, Write};
 
-use super::{Format, OutputOptions, Show, ShowError, fields, json};
+use super::{OutputFormat, OutputOptions, Show, ShowError, fields, json};
 use crate::pb::etcdserverpb::ResponseHeader;
 
 /// A response whose `simple` format is one line that the command supplies, such as `User u1
@@ -21,7 +21,7 @@ pub(crate) trait Headed: prost::Message {
     fn header(&self) -> Option<&ResponseHeader>;
 
     /// Writes the JSON members after the header. By default there are none.
-    fn members(&self, _object: &mut json::Object<'_>) -> io::Result<()> {
+    fn members(&self, _object: &mut json::JsonObject<'_>) -> io::Result<()> {
         Ok(())
     }
 }
@@ -38,7 +38,7 @@ impl<M: Headed, L: AsRef<[u8]>> Show for Note<'_, M, L> {
 
     fn fields(&self, output: &OutputOptions, out: &mut dyn Write) -> Result<(), ShowError> {
         if !M::HAS_FIELDS {
-            return Err(ShowError::Unsupported(Format::Fields));
+            return Err(ShowError::Unsupported(OutputFormat::Fields));
         }
         Ok(fields::header(self.message.header(), output, out)?)
     }
@@ -54,7 +54,7 @@ pub(super) fn headed<M: Headed>(
     _output: &OutputOptions,
     out: &mut dyn Write,
 ) -> io::Result<()> {
-    let mut object = json::Object::open(out)?;
+    let mut object = json::JsonObject::open(out)?;
     object.header(message.header())?;
     message.members(&mut object)?;
     object.close()

@@ -1,7 +1,7 @@
 //! Converts etcd's JSON from [`Encoding::Etcd`] to [`Encoding::Plain`].
 //!
 //! etcd's JSON has no types for bytes and IDs, so the name of a member decides. Our own documents
-//! do not follow these rules: see [`super::report`] and [`super::json::Object`].
+//! do not follow these rules: see [`super::report`] and [`super::json::JsonObject`].
 
 use std::io::{self, Write};
 
@@ -150,7 +150,7 @@ pub(super) fn write_yaml_item(value: Value, out: &mut dyn Write) -> io::Result<(
 
 #[cfg(test)]
 mod tests {
-    use super::super::{Format, OutputOptions, Show};
+    use super::super::{OutputFormat, OutputOptions, Show};
     use super::*;
     use crate::pb::etcdserverpb::{
         AlarmResponse, DeleteRangeResponse, LeaseLeasesResponse, Member, MemberListResponse,
@@ -158,7 +158,7 @@ mod tests {
     };
     use crate::pb::mvccpb::KeyValue;
 
-    fn shown<T: Show>(format: Format, answer: &T) -> String {
+    fn shown<T: Show>(format: OutputFormat, answer: &T) -> String {
         let mut out = Vec::new();
         let output = OutputOptions::of(format);
         output.show(answer, &mut out).unwrap();
@@ -188,26 +188,26 @@ mod tests {
     fn ndjson_has_one_line_per_key() {
         let answer = range(&[(b"foo", b"b\"ar\n", 0x694d_5765_fc71_500b), (b"\xff", b"", 0)]);
         assert_eq!(
-            shown(Format::Ndjson, &answer),
+            shown(OutputFormat::Ndjson, &answer),
             "{\"key\":\"foo\",\"create_revision\":2,\"mod_revision\":3,\"version\":1,\
              \"value\":\"b\\\"ar\\n\",\"lease\":\"694d5765fc71500b\"}\n\
              {\"key_b64\":\"/w==\",\"create_revision\":2,\"mod_revision\":3,\"version\":1,\
              \"value\":\"\"}\n"
         );
-        assert_eq!(shown(Format::Ndjson, &range(&[])), "");
+        assert_eq!(shown(OutputFormat::Ndjson, &range(&[])), "");
         // A response that is not a list prints a line even if it has only a header.
         let header = range(&[]).header;
         let put = PutResponse { header, prev_kv: None };
         let line = "{\"header\":{\"cluster_id\":\"ffffffffffffffff\",\"member_id\":\"1\",\"revision\":9,\"raft_term\":2}}\n";
-        assert_eq!(shown(Format::Ndjson, &put), line);
+        assert_eq!(shown(OutputFormat::Ndjson, &put), line);
         assert_eq!(
-            shown(Format::Ndjson, &DeleteRangeResponse { header, ..Default::default() }),
+            shown(OutputFormat::Ndjson, &DeleteRangeResponse { header, ..Default::default() }),
             line
         );
         for list in [
-            shown(Format::Ndjson, &LeaseLeasesResponse { header, leases: Vec::new() }),
-            shown(Format::Ndjson, &AlarmResponse { header, alarms: Vec::new() }),
-            shown(Format::Ndjson, &WatchResponse { header, ..Default::default() }),
+            shown(OutputFormat::Ndjson, &LeaseLeasesResponse { header, leases: Vec::new() }),
+            shown(OutputFormat::Ndjson, &AlarmResponse { header, alarms: Vec::new() }),
+            shown(OutputFormat::Ndjson, &WatchResponse { header, ..Default::default() }),
         ] {
             assert_eq!(list, "");
         }
@@ -217,7 +217,7 @@ mod tests {
     fn keys_only_omits_the_value() {
         let answer = range(&[(b"foo", b"", 0)]);
         let mut out = Vec::new();
-        OutputOptions { keys_only: true, ..OutputOptions::of(Format::Ndjson) }
+        OutputOptions { keys_only: true, ..OutputOptions::of(OutputFormat::Ndjson) }
             .show(&answer, &mut out)
             .unwrap();
         assert_eq!(
@@ -229,7 +229,7 @@ mod tests {
     #[test]
     fn yaml_is_readable_and_round_trips() {
         let answer = range(&[(b"/a/b", b"true", 5), (b"k: #", b"", 0)]);
-        let text = shown(Format::Yaml, &answer);
+        let text = shown(OutputFormat::Yaml, &answer);
         assert_eq!(
             text,
             "---\nheader:\n  cluster_id: \"ffffffffffffffff\"\n  member_id: \"1\"\n  revision: 9\n  \
@@ -248,7 +248,7 @@ mod tests {
     fn ids_are_hex() {
         let member = Member { id: u64::MAX, name: "m".to_owned(), ..Member::default() };
         let answer = MemberListResponse { header: None, members: vec![member] };
-        let text = shown(Format::Ndjson, &answer);
+        let text = shown(OutputFormat::Ndjson, &answer);
         assert_eq!(text, "{\"id\":\"ffffffffffffffff\",\"name\":\"m\"}\n");
     }
 

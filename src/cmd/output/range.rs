@@ -5,8 +5,8 @@ use std::io::{self, IsTerminal, Write};
 use prost::Message;
 
 use super::kv::{fields_pair, json_pair, pair_row, simple_pair};
-use super::{Format, OutputOptions, fields, json, plain, write_hint};
-use crate::keys::kubernetes::Decoder;
+use super::{OutputFormat, OutputOptions, fields, json, plain, write_hint};
+use crate::keys::kubernetes::ObjectDecoder;
 use crate::pb::etcdserverpb::{RangeResponse, ResponseHeader};
 use crate::pb::mvccpb::KeyValue;
 
@@ -31,25 +31,25 @@ impl RangeWriter {
         out: &mut dyn Write,
     ) -> io::Result<Self> {
         match output.format {
-            Format::Json => {
+            OutputFormat::Json => {
                 out.write_all(b"{")?;
                 if let Some(header) = header {
                     out.write_all(b"\"header\":")?;
                     json::object(out, |object| json::header(header, object))?;
                 }
             }
-            Format::Yaml => {
+            OutputFormat::Yaml => {
                 let head = RangeResponse { header: header.copied(), ..Default::default() };
                 plain::write_yaml(&plain::plain(&encoded(&head, output)?, &output)?, out)?;
             }
-            Format::Fields => fields::header(header, &output, out)?,
-            Format::Protobuf => {
+            OutputFormat::Fields => fields::header(header, &output, out)?,
+            OutputFormat::Protobuf => {
                 let head = RangeResponse { header: header.copied(), ..Default::default() };
                 out.write_all(&head.encode_to_vec())?;
             }
             _ => {}
         }
-        let suggests_decoding = output.format == Format::Yaml && io::stdout().is_terminal();
+        let suggests_decoding = output.format == OutputFormat::Yaml && io::stdout().is_terminal();
         Ok(Self {
             output,
             any: false,
@@ -69,37 +69,37 @@ impl RangeWriter {
 
     fn pair(&mut self, pair: &KeyValue, out: &mut dyn Write) -> io::Result<()> {
         match self.output.format {
-            Format::Simple | Format::K8sJson | Format::K8sYaml => {
+            OutputFormat::Simple | OutputFormat::K8sJson | OutputFormat::K8sYaml => {
                 simple_pair(pair, &self.output, out)
             }
-            Format::Json => {
+            OutputFormat::Json => {
                 out.write_all(if self.any { &b","[..] } else { b",\"kvs\":[" })?;
                 json_pair(pair, out)
             }
-            Format::Fields => fields_pair("", pair, &self.output, out),
-            Format::Raw => out.write_all(&pair.value),
-            Format::Ndjson => {
+            OutputFormat::Fields => fields_pair("", pair, &self.output, out),
+            OutputFormat::Raw => out.write_all(&pair.value),
+            OutputFormat::Ndjson => {
                 let mut text = Vec::new();
                 json_pair(pair, &mut text)?;
                 plain::write_lines(plain::plain(&text, &self.output)?, false, out)
             }
-            Format::Yaml => {
+            OutputFormat::Yaml => {
                 if !self.any {
                     out.write_all(b"kvs:\n")?;
                 }
                 if self.suggests_decoding && !self.has_undecoded_object {
-                    let decoded = Decoder::default().decode(&pair.key, &pair.value, 0);
+                    let decoded = ObjectDecoder::default().decode(&pair.key, &pair.value, 0);
                     self.has_undecoded_object = !matches!(decoded, Ok(None));
                 }
                 let mut text = Vec::new();
                 json_pair(pair, &mut text)?;
                 plain::write_yaml_item(plain::plain(&text, &self.output)?, out)
             }
-            Format::Protobuf => {
+            OutputFormat::Protobuf => {
                 let part = RangeResponse { kvs: vec![pair.clone()], ..Default::default() };
                 out.write_all(&part.encode_to_vec())
             }
-            Format::Table => {
+            OutputFormat::Table => {
                 self.rows.push(pair_row(pair));
                 Ok(())
             }
@@ -109,7 +109,7 @@ impl RangeWriter {
     /// Writes the fields that follow the pairs.
     pub(crate) fn end(self, more: bool, count: i64, out: &mut dyn Write) -> io::Result<()> {
         match self.output.format {
-            Format::Json => {
+            OutputFormat::Json => {
                 if self.any {
                     out.write_all(b"]")?;
                 }
@@ -121,7 +121,7 @@ impl RangeWriter {
                 }
                 out.write_all(b"}\n")
             }
-            Format::Yaml => {
+            OutputFormat::Yaml => {
                 if more {
                     out.write_all(b"more: true\n")?;
                 }
@@ -134,15 +134,15 @@ impl RangeWriter {
                 }
                 Ok(())
             }
-            Format::Fields => {
+            OutputFormat::Fields => {
                 fields::plain(out, "More", more)?;
                 fields::plain(out, "Count", count)
             }
-            Format::Protobuf => {
+            OutputFormat::Protobuf => {
                 let tail = RangeResponse { more, count, ..Default::default() };
                 out.write_all(&tail.encode_to_vec())
             }
-            Format::Table => super::kv::draw_pairs(out, super::kv::PAIR_HEADINGS, &self.rows),
+            OutputFormat::Table => super::kv::draw_pairs(out, super::kv::PAIR_HEADINGS, &self.rows),
             _ => Ok(()),
         }
     }
@@ -155,8 +155,8 @@ pub(crate) fn write_count(
     out: &mut dyn Write,
 ) -> io::Result<()> {
     match output.format {
-        Format::Ndjson => writeln!(out, "{{\"count\":{count}}}"),
-        Format::Json | Format::Yaml | Format::Fields | Format::Protobuf => {
+        OutputFormat::Ndjson => writeln!(out, "{{\"count\":{count}}}"),
+        OutputFormat::Json | OutputFormat::Yaml | OutputFormat::Fields | OutputFormat::Protobuf => {
             RangeWriter::begin(*output, header, out)?.end(false, count, out)
         }
         _ => writeln!(out, "{count}"),
@@ -194,14 +194,14 @@ mod tests {
                 count: 2 * total,
             };
             for format in [
-                Format::Simple,
-                Format::Json,
-                Format::Fields,
-                Format::Protobuf,
-                Format::Ndjson,
-                Format::Yaml,
-                Format::Raw,
-                Format::Table,
+                OutputFormat::Simple,
+                OutputFormat::Json,
+                OutputFormat::Fields,
+                OutputFormat::Protobuf,
+                OutputFormat::Ndjson,
+                OutputFormat::Yaml,
+                OutputFormat::Raw,
+                OutputFormat::Table,
             ] {
                 for hex in [false, true] {
                     let output = OutputOptions { hex, ..OutputOptions::of(format) };

@@ -10,14 +10,14 @@ use super::Encoding;
 use super::plain::text_or_base64;
 
 /// A struct from which JSON, NDJSON and YAML are all derived.
-pub(crate) trait Report: Serialize {
+pub(crate) trait StructuredReport: Serialize {
     /// The members that hold base64.
     const BYTES: &[&str] = &[];
     /// The members that hold a map whose keys are data, and so keep their spelling.
     const MAPS: &[&str] = &[];
 }
 
-pub(super) fn plain<R: Report>(value: Value) -> Value {
+pub(super) fn plain<R: StructuredReport>(value: Value) -> Value {
     match value {
         Value::Array(items) => items.into_iter().map(plain::<R>).collect(),
         Value::Object(members) => {
@@ -27,7 +27,7 @@ pub(super) fn plain<R: Report>(value: Value) -> Value {
     }
 }
 
-fn member<R: Report>(name: &str, value: Value) -> (String, Value) {
+fn member<R: StructuredReport>(name: &str, value: Value) -> (String, Value) {
     let name = Encoding::Plain.name(name);
     match value {
         Value::String(base64) if R::BYTES.contains(&&*name) => {
@@ -48,7 +48,7 @@ mod tests {
     #[derive(Serialize)]
     struct Example;
 
-    impl Report for Example {
+    impl StructuredReport for Example {
         const BYTES: &[&str] = &["key", "range_end"];
         const MAPS: &[&str] = &["settings"];
     }

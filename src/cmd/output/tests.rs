@@ -1,10 +1,12 @@
 //! Compares each output format with the output of etcdctl 3.7.1.
 
-use crate::cmd::output::endpoint::{Hash, Hashes, Health, Healths, Status, Statuses};
-use crate::cmd::output::lease::{Revoked, TimeToLive};
-use crate::cmd::output::member::Changed;
+use crate::cmd::output::endpoint::{
+    EndpointHash, EndpointHashes, EndpointHealth, EndpointStatus, Healths, Statuses,
+};
+use crate::cmd::output::lease::{RevokedLease, TimeToLive};
+use crate::cmd::output::member::ChangedMember;
 use crate::cmd::output::permission::{RoleView, UserView};
-use crate::cmd::output::{Format, Note, OutputOptions, Show};
+use crate::cmd::output::{Note, OutputFormat, OutputOptions, Show};
 use crate::pb::authpb::{Permission, permission};
 use crate::pb::etcdserverpb::response_op::Response;
 use crate::pb::etcdserverpb::*;
@@ -13,7 +15,7 @@ use crate::pb::mvccpb::{Event, KeyValue};
 const PLAIN: bool = false;
 const HEX: bool = true;
 
-fn render<T: Show>(answer: &T, format: Format, hex: bool) -> String {
+fn render<T: Show>(answer: &T, format: OutputFormat, hex: bool) -> String {
     let mut out = Vec::new();
     let look = OutputOptions { hex, mode: crate::cmd::Mode::Compat, ..OutputOptions::of(format) };
     match look.show(answer, &mut out) {
@@ -48,15 +50,18 @@ fn range() -> RangeResponse {
 
 #[test]
 fn range_matches_etcdctl() {
-    assert_eq!(render(&range(), Format::Simple, PLAIN), "foo\nbar2\n");
-    assert_eq!(render(&range(), Format::Simple, HEX), "\\x66\\x6f\\x6f\n\\x62\\x61\\x72\\x32\n");
+    assert_eq!(render(&range(), OutputFormat::Simple, PLAIN), "foo\nbar2\n");
     assert_eq!(
-        render(&range(), Format::Json, HEX),
+        render(&range(), OutputFormat::Simple, HEX),
+        "\\x66\\x6f\\x6f\n\\x62\\x61\\x72\\x32\n"
+    );
+    assert_eq!(
+        render(&range(), OutputFormat::Json, HEX),
         r#"{"header":{"cluster_id":12706995702434648057,"member_id":4662990742995611036,"revision":3,"raft_term":2},"kvs":[{"key":"Zm9v","create_revision":2,"mod_revision":3,"version":2,"value":"YmFyMg=="}],"count":1}
 "#
     );
     assert_eq!(
-        render(&range(), Format::Fields, HEX),
+        render(&range(), OutputFormat::Fields, HEX),
         "\
 \"ClusterID\" : b05851444e084ff9
 \"MemberID\" : 40b645600b302d9c
@@ -73,17 +78,17 @@ fn range_matches_etcdctl() {
 "
     );
     assert_eq!(
-        render(&range(), Format::Table, PLAIN),
+        render(&range(), OutputFormat::Table, PLAIN),
         "error: table not supported as output format"
     );
     let missing = RangeResponse { header: header(3), ..Default::default() };
-    assert_eq!(render(&missing, Format::Simple, PLAIN), "");
+    assert_eq!(render(&missing, OutputFormat::Simple, PLAIN), "");
 }
 
 #[test]
 fn value_only_omits_the_keys() {
     let mut out = Vec::new();
-    let look = OutputOptions { value_only: true, ..OutputOptions::of(Format::Simple) };
+    let look = OutputOptions { value_only: true, ..OutputOptions::of(OutputFormat::Simple) };
     look.show(&range(), &mut out).unwrap();
     assert_eq!(out, b"bar2\n");
 }
@@ -92,7 +97,7 @@ fn value_only_omits_the_keys() {
 fn protobuf_output_is_only_the_message() {
     use prost::Message;
     let mut out = Vec::new();
-    let look = OutputOptions { hex: true, ..OutputOptions::of(Format::Protobuf) };
+    let look = OutputOptions { hex: true, ..OutputOptions::of(OutputFormat::Protobuf) };
     look.show(&range(), &mut out).unwrap();
     assert_eq!(RangeResponse::decode(&out[..]).unwrap(), range());
 }
@@ -100,9 +105,9 @@ fn protobuf_output_is_only_the_message() {
 #[test]
 fn puts_deletes_and_transactions_match_etcdctl() {
     let put = PutResponse { header: header(3), prev_kv: Some(pair()) };
-    assert_eq!(render(&put, Format::Simple, PLAIN), "OK\nfoo\nbar2\n");
+    assert_eq!(render(&put, OutputFormat::Simple, PLAIN), "OK\nfoo\nbar2\n");
     let deleted = DeleteRangeResponse { header: header(4), deleted: 1, prev_kvs: vec![pair()] };
-    assert_eq!(render(&deleted, Format::Simple, PLAIN), "1\nfoo\nbar2\n");
+    assert_eq!(render(&deleted, OutputFormat::Simple, PLAIN), "1\nfoo\nbar2\n");
     let only_revision = Some(ResponseHeader { revision: 3, ..Default::default() });
     let op = |response| ResponseOp { response: Some(response) };
     let txn = TxnResponse {
@@ -122,13 +127,13 @@ fn puts_deletes_and_transactions_match_etcdctl() {
             })),
         ],
     };
-    assert_eq!(render(&txn, Format::Simple, PLAIN), "SUCCESS\n\nOK\n\nfoo\nbar2\n\n0\n");
+    assert_eq!(render(&txn, OutputFormat::Simple, PLAIN), "SUCCESS\n\nOK\n\nfoo\nbar2\n\n0\n");
     assert_eq!(
-        render(&txn, Format::Json, PLAIN),
+        render(&txn, OutputFormat::Json, PLAIN),
         r#"{"header":{"cluster_id":12706995702434648057,"member_id":4662990742995611036,"revision":3,"raft_term":2},"succeeded":true,"responses":[{"Response":{"response_put":{"header":{"revision":3}}}},{"Response":{"response_range":{"header":{"revision":3},"kvs":[{"key":"Zm9v","create_revision":2,"mod_revision":3,"version":2,"value":"YmFyMg=="}],"count":1}}},{"Response":{"response_delete_range":{"header":{"revision":3}}}}]}
 "#
     );
-    let fields = render(&txn, Format::Fields, PLAIN);
+    let fields = render(&txn, OutputFormat::Fields, PLAIN);
     assert!(fields.contains("\"RaftTerm\" : 2\n\"Succeeded\" : true\n\"ClusterID\" : 0\n\"MemberID\" : 0\n\"Revision\" : 3\n\"RaftTerm\" : 0\n"), "{fields}");
     // etcdctl cannot send a nested transaction, but an `ekctl` transaction file can.
     let outer = TxnResponse {
@@ -136,9 +141,9 @@ fn puts_deletes_and_transactions_match_etcdctl() {
         succeeded: false,
         responses: vec![op(Response::ResponseTxn(txn))],
     };
-    let simple = render(&outer, Format::Simple, PLAIN);
+    let simple = render(&outer, OutputFormat::Simple, PLAIN);
     assert_eq!(simple, "FAILURE\n\nSUCCESS\n\nOK\n\nfoo\nbar2\n\n0\n");
-    let inner = render(&outer, Format::Fields, PLAIN);
+    let inner = render(&outer, OutputFormat::Fields, PLAIN);
     assert!(inner.contains("\"Succeeded\" : false\n") && inner.contains("\"Succeeded\" : true\n"));
 }
 
@@ -155,14 +160,14 @@ fn watch_matches_etcdctl() {
         events: vec![delete],
         ..Default::default()
     };
-    assert_eq!(render(&response, Format::Simple, PLAIN), "DELETE\nfoo\nbar2\nfoo\n\n");
+    assert_eq!(render(&response, OutputFormat::Simple, PLAIN), "DELETE\nfoo\nbar2\nfoo\n\n");
     assert_eq!(
-        render(&response, Format::Json, PLAIN),
+        render(&response, OutputFormat::Json, PLAIN),
         r#"{"Header":{"cluster_id":12706995702434648057,"member_id":4662990742995611036,"revision":4,"raft_term":2},"Events":[{"type":1,"kv":{"key":"Zm9v","mod_revision":4},"prev_kv":{"key":"Zm9v","create_revision":2,"mod_revision":3,"version":2,"value":"YmFyMg=="}}],"CompactRevision":0,"Canceled":false,"Created":false,"CancelReason":""}
 "#
     );
     let notice = WatchResponse { header: header(4), ..Default::default() };
-    assert!(render(&notice, Format::Json, PLAIN).contains(r#""Events":null,"#));
+    assert!(render(&notice, OutputFormat::Json, PLAIN).contains(r#""Events":null,"#));
 }
 
 #[test]
@@ -174,11 +179,11 @@ fn leases_match_etcdctl() {
         error: String::new(),
     };
     assert_eq!(
-        render(&granted, Format::Simple, PLAIN),
+        render(&granted, OutputFormat::Simple, PLAIN),
         "lease 2d9ca22872b8e67a granted with TTL(100s)\n"
     );
     assert_eq!(
-        render(&granted, Format::Json, PLAIN),
+        render(&granted, OutputFormat::Json, PLAIN),
         r#"{"cluster_id":12706995702434648057,"member_id":4662990742995611036,"revision":47,"raft_term":2,"ID":3286680122680731258,"TTL":100,"Error":""}
 "#
     );
@@ -193,23 +198,23 @@ fn leases_match_etcdctl() {
         keys: true,
     };
     assert_eq!(
-        render(&left(&[b"lk1", b"lk2"], 999, 1000), Format::Simple, PLAIN),
+        render(&left(&[b"lk1", b"lk2"], 999, 1000), OutputFormat::Simple, PLAIN),
         "lease 0000000000001234 granted with TTL(1000s), remaining(999s), attached keys([lk1 lk2])\n"
     );
     assert_eq!(
-        render(&left(&[], -1, 0), Format::Simple, PLAIN),
+        render(&left(&[], -1, 0), OutputFormat::Simple, PLAIN),
         "lease 0000000000001234 already expired\n"
     );
     assert_eq!(
-        render(&left(&[], -1, 0), Format::Json, PLAIN),
+        render(&left(&[], -1, 0), OutputFormat::Json, PLAIN),
         r#"{"cluster_id":12706995702434648057,"member_id":4662990742995611036,"revision":49,"raft_term":2,"id":4660,"ttl":-1,"granted-ttl":0,"keys":null}
 "#
     );
     let list = LeaseLeasesResponse { header: header(49), leases: vec![LeaseStatus { id: -1 }] };
-    assert_eq!(render(&list, Format::Simple, PLAIN), "found 1 leases\n-000000000000001\n");
-    let revoked = Revoked { id: 1, response: LeaseRevokeResponse { header: header(2) } };
-    assert_eq!(render(&revoked, Format::Simple, PLAIN), "lease 0000000000000001 revoked\n");
-    assert!(render(&revoked, Format::Protobuf, PLAIN).starts_with("error: "));
+    assert_eq!(render(&list, OutputFormat::Simple, PLAIN), "found 1 leases\n-000000000000001\n");
+    let revoked = RevokedLease { id: 1, response: LeaseRevokeResponse { header: header(2) } };
+    assert_eq!(render(&revoked, OutputFormat::Simple, PLAIN), "lease 0000000000000001 revoked\n");
+    assert!(render(&revoked, OutputFormat::Protobuf, PLAIN).starts_with("error: "));
 }
 
 fn member() -> Member {
@@ -232,16 +237,16 @@ fn members_match_etcdctl() {
     };
     let list = MemberListResponse { header: header(0), members: vec![member(), unstarted] };
     assert_eq!(
-        render(&list, Format::Simple, PLAIN),
+        render(&list, OutputFormat::Simple, PLAIN),
         "8211f1d0f64f3269, started, n1, http://a:2380,http://b:2380, http://a:2379, false\n6d6b, unstarted, , http://c:2380, , true\n"
     );
     assert_eq!(
-        render(&list, Format::Json, HEX),
+        render(&list, OutputFormat::Json, HEX),
         r#"{"header":{"cluster_id":"b05851444e084ff9","member_id":"40b645600b302d9c","raft_term":2},"members":[{"ID":"8211f1d0f64f3269","name":"n1","peerURLs":["http://a:2380","http://b:2380"],"clientURLs":["http://a:2379"]},{"ID":"6d6b","peerURLs":["http://c:2380"],"isLearner":true}]}
 "#
     );
     assert_eq!(
-        render(&list, Format::Table, PLAIN),
+        render(&list, OutputFormat::Table, PLAIN),
         "\
 ┌──────────────────┬───────────┬──────┬─────────────────────────────┬───────────────┬────────────┐
 │        ID        │  STATUS   │ NAME │         PEER ADDRS          │ CLIENT ADDRS  │ IS LEARNER │
@@ -251,16 +256,16 @@ fn members_match_etcdctl() {
 └──────────────────┴───────────┴──────┴─────────────────────────────┴───────────────┴────────────┘
 "
     );
-    let removed = Changed {
+    let removed = ChangedMember {
         id: 0xd6b3702e77d802d,
         response: MemberRemoveResponse { header: header(0), members: vec![member()] },
     };
     assert_eq!(
-        render(&removed, Format::Simple, PLAIN),
+        render(&removed, OutputFormat::Simple, PLAIN),
         "Member  d6b3702e77d802d removed from cluster b05851444e084ff9\n"
     );
     assert_eq!(
-        render(&removed, Format::Fields, PLAIN),
+        render(&removed, OutputFormat::Fields, PLAIN),
         "error: fields not supported as output format"
     );
 }
@@ -268,27 +273,27 @@ fn members_match_etcdctl() {
 #[test]
 fn endpoint_reports_match_etcdctl() {
     let health = Healths(vec![
-        Health {
+        EndpointHealth {
             endpoint: "a:1".into(),
             healthy: true,
             took: Some(std::time::Duration::from_micros(1700).into()),
             error: String::new(),
         },
-        Health { endpoint: "b:1".into(), healthy: false, took: None, error: "no".into() },
+        EndpointHealth { endpoint: "b:1".into(), healthy: false, took: None, error: "no".into() },
     ]);
     assert_eq!(
-        render(&health, Format::Simple, PLAIN),
+        render(&health, OutputFormat::Simple, PLAIN),
         "a:1 is healthy: successfully committed proposal: took = 1.7ms\n"
     );
     assert_eq!(health.0[1].complaint(), "b:1 is unhealthy: failed to commit proposal: no\n");
     assert_eq!(
-        render(&health, Format::Json, PLAIN),
+        render(&health, OutputFormat::Json, PLAIN),
         r#"[{"endpoint":"a:1","health":true,"took":"1.7ms"},{"endpoint":"b:1","health":false,"took":"","error":"no"}]
 "#
     );
-    assert_eq!(render(&Healths(Vec::new()), Format::Json, PLAIN), "null\n");
+    assert_eq!(render(&Healths(Vec::new()), OutputFormat::Json, PLAIN), "null\n");
     let status = |db_size| {
-        Statuses(vec![Status {
+        Statuses(vec![EndpointStatus {
             endpoint: "a:1".into(),
             response: StatusResponse {
                 header: header(50),
@@ -307,16 +312,16 @@ fn endpoint_reports_match_etcdctl() {
         }])
     };
     assert_eq!(
-        render(&status(24576), Format::Simple, PLAIN),
+        render(&status(24576), OutputFormat::Simple, PLAIN),
         "a:1, 40b645600b302d9c, 3.7.1, 3.7.0, 25 kB, 16 kB, 34%, 2.1 GB, true, false, 2, 101, 101, , , false\n"
     );
     assert_eq!(
-        render(&status(24576), Format::Json, HEX),
+        render(&status(24576), OutputFormat::Json, HEX),
         r#"[{"Endpoint":"a:1","Status":{"header":{"cluster_id":12706995702434648057,"member_id":4662990742995611036,"revision":50,"raft_term":2},"version":"3.7.1","dbSize":24576,"leader":4662990742995611036,"raftIndex":101,"raftTerm":2,"raftAppliedIndex":101,"dbSizeInUse":16384,"storageVersion":"3.7.0","dbSizeQuota":2147483648,"downgradeInfo":{}}}]
 "#
     );
-    assert!(render(&status(0), Format::Simple, PLAIN).contains(", 0 B, 16 kB, 0%, "));
-    let hashes = Hashes(vec![Hash {
+    assert!(render(&status(0), OutputFormat::Simple, PLAIN).contains(", 0 B, 16 kB, 0%, "));
+    let hashes = EndpointHashes(vec![EndpointHash {
         endpoint: "a:1".into(),
         response: HashKvResponse {
             header: header(50),
@@ -325,7 +330,7 @@ fn endpoint_reports_match_etcdctl() {
             hash_revision: 50,
         },
     }]);
-    assert_eq!(render(&hashes, Format::Simple, PLAIN), "a:1, 505657087, 50\n");
+    assert_eq!(render(&hashes, OutputFormat::Simple, PLAIN), "a:1, 505657087, 50\n");
 }
 
 #[test]
@@ -335,20 +340,20 @@ fn alarms_and_notes_match_etcdctl() {
         alarms: vec![AlarmMember { member_id: 1807451798063515412, alarm: 1 }],
     };
     assert_eq!(
-        render(&alarm, Format::Simple, PLAIN),
+        render(&alarm, OutputFormat::Simple, PLAIN),
         "memberID:1807451798063515412 alarm:NOSPACE\n"
     );
     assert_eq!(
-        render(&alarm, Format::Json, PLAIN),
+        render(&alarm, OutputFormat::Json, PLAIN),
         "{\"alarms\":[{\"memberID\":1807451798063515412,\"alarm\":1}]}\n"
     );
     let message = &DowngradeResponse { header: header(3), version: "3.7".into() };
     let note = Note { line: "Downgrade enable success, cluster version 3.7".to_owned(), message };
     assert_eq!(
-        render(&note, Format::Simple, PLAIN),
+        render(&note, OutputFormat::Simple, PLAIN),
         "Downgrade enable success, cluster version 3.7\n"
     );
-    assert!(render(&note, Format::Json, PLAIN).ends_with(",\"version\":\"3.7\"}\n"));
+    assert!(render(&note, OutputFormat::Json, PLAIN).ends_with(",\"version\":\"3.7\"}\n"));
 }
 
 #[test]
@@ -368,21 +373,21 @@ fn roles_and_users_match_etcdctl() {
     };
     let role = RoleView { role: "r1", response: &response };
     assert_eq!(
-        render(&role, Format::Simple, PLAIN),
+        render(&role, OutputFormat::Simple, PLAIN),
         "Role r1\nKV Read:\n\t[f, <open ended>\n\tk\n\t[p, q) (prefix p)\nKV Write:\n\t[p, q) (prefix p)\n"
     );
     assert!(
-        render(&role, Format::Fields, PLAIN)
+        render(&role, OutputFormat::Fields, PLAIN)
             .contains("\"PermType\" :  READ\n\"Key\" : \"f\"\n\"RangeEnd\" : \"\\x00\"\n")
     );
     let root = RoleView { role: "root", response: &AuthRoleGetResponse::default() };
     assert_eq!(
-        render(&root, Format::Simple, PLAIN),
+        render(&root, OutputFormat::Simple, PLAIN),
         "Role root\nKV Read:\n\t[, <open ended>\nKV Write:\n\t[, <open ended>\n"
     );
     let user =
         UserView { user: "u", response: &AuthUserGetResponse { header: header(3), roles: vec![] } };
-    assert_eq!(render(&user, Format::Simple, PLAIN), "User: u\nRoles:\n");
+    assert_eq!(render(&user, OutputFormat::Simple, PLAIN), "User: u\nRoles:\n");
     let roles = AuthRoleListResponse { header: header(0), roles: vec!["a".into(), "b".into()] };
-    assert!(render(&roles, Format::Fields, PLAIN).ends_with("\"Roles\" : \"a\" \"b\"\n"));
+    assert!(render(&roles, OutputFormat::Fields, PLAIN).ends_with("\"Roles\" : \"a\" \"b\"\n"));
 }

@@ -14,7 +14,7 @@ use super::inherited::Formats;
 use super::pflag::{Flag, Flags, Kind, Parsed};
 use super::placeholders::placeholders;
 use super::usage::flag_usages;
-use super::{Grammar, Inherited, Message, Style};
+use super::{Grammar, Inherited, ParserMessage, Style};
 use crate::cmd::completion::{fixed_values, programs};
 use crate::cmd::dump_logs::entry_type_names;
 use crate::cmd::{Exit, Mode, printable};
@@ -34,7 +34,7 @@ type Found = Result<(Vec<(String, String)>, Directive), String>;
 
 /// The flag value or argument that is being completed.
 #[derive(Debug)]
-pub(in crate::cmd) struct Slot<'a> {
+pub(in crate::cmd) struct CompletionSlot<'a> {
     /// `--flag`, or the argument's placeholder in the usage line.
     pub(in crate::cmd) name: &'a str,
     pub(in crate::cmd) typed: &'a str,
@@ -42,7 +42,8 @@ pub(in crate::cmd) struct Slot<'a> {
 }
 
 /// Returns the values that a tool finds at run time, or `None` for a slot that has none.
-pub(in crate::cmd) type Lookup<'a> = &'a dyn Fn(&Slot<'_>) -> Option<Vec<String>>;
+pub(in crate::cmd) type CompletionLookup<'a> =
+    &'a dyn Fn(&CompletionSlot<'_>) -> Option<Vec<String>>;
 
 /// The word that is being completed, and its relation to a flag.
 struct LastWord<'a, 'c> {
@@ -92,7 +93,7 @@ struct Request<'a, 'c> {
     formats: Formats,
     inherited: Inherited,
     typed: &'a str,
-    lookup: Lookup<'a>,
+    lookup: CompletionLookup<'a>,
 }
 
 impl Request<'_, '_> {
@@ -111,14 +112,18 @@ pub(in crate::cmd) fn complete(
     root: &Command,
     style: &Style,
     words: &[OsString],
-    lookup: Lookup<'_>,
-) -> Message {
+    lookup: CompletionLookup<'_>,
+) -> ParserMessage {
     Grammar { root, mode: Mode::Native, style }.complete(words, lookup)
 }
 
 impl<'c> Grammar<'c> {
     /// Completes the last word of a completion request.
-    pub(super) fn complete(&self, words: &[OsString], lookup: Lookup<'_>) -> Message {
+    pub(super) fn complete(
+        &self,
+        words: &[OsString],
+        lookup: CompletionLookup<'_>,
+    ) -> ParserMessage {
         let [request, before @ .., typed] = words else { return no_words(self) };
         let described = request == "__complete";
         let typed = typed.to_string_lossy();
@@ -145,10 +150,10 @@ impl<'c> Grammar<'c> {
                 Directive::Directories => "ShellCompDirectiveFilterDirs",
             }
         ));
-        Message { stdout, stderr, exit: Exit::Success }
+        ParserMessage { stdout, stderr, exit: Exit::Success }
     }
 
-    fn candidates(&self, typed: &str, before: &[OsString], lookup: Lookup<'_>) -> Found {
+    fn candidates(&self, typed: &str, before: &[OsString], lookup: CompletionLookup<'_>) -> Found {
         let found = self
             .find(before)
             .map_err(|_| format!("unable to find a command for arguments: {}", go_list(before)))?;
@@ -276,9 +281,9 @@ impl<'c> Grammar<'c> {
     }
 
     /// Returns the candidates that the definitions do not hold, such as keys. `name` is a
-    /// [`Slot::name`].
+    /// [`CompletionSlot::name`].
     fn native_values(&self, request: &Request<'_, 'c>, name: &str) -> Option<Found> {
-        let slot = &Slot { name, typed: request.typed, inherited: &request.inherited };
+        let slot = &CompletionSlot { name, typed: request.typed, inherited: &request.inherited };
         let mut values = fixed_values(self.style.our_name, slot.name);
         if values.is_empty() {
             values = (request.lookup)(slot).or_else(|| offline_values(slot))?;
@@ -366,7 +371,7 @@ fn is_in_program(command: &Command, parsed: &Parsed) -> bool {
 }
 
 /// Returns the values of a comma-separated list that are known without a cluster.
-fn offline_values(slot: &Slot<'_>) -> Option<Vec<String>> {
+fn offline_values(slot: &CompletionSlot<'_>) -> Option<Vec<String>> {
     let earlier = slot.typed.trim_end_matches(|c| c != ',');
     match slot.name {
         "--namespace" | "--k8s-root" => Some(Vec::new()),
@@ -432,7 +437,7 @@ fn go_list(words: &[OsString]) -> String {
     format!("[{}]", words.join(" "))
 }
 
-fn no_words(grammar: &Grammar<'_>) -> Message {
+fn no_words(grammar: &Grammar<'_>) -> ParserMessage {
     let mut usage = format!(
         "Usage:\n  {} __complete [command-line]\n\nAliases:\n  __complete, __completeNoDesc\n\n\
          Flags:\n  -h, --help   help for __complete\n",
@@ -447,5 +452,5 @@ fn no_words(grammar: &Grammar<'_>) -> Message {
     let error = "Error: requires at least 1 arg(s), only received 0\n";
     let again = if grammar.style.says_errors_twice { error } else { "" };
     let stderr = format!("{error}{usage}\n{again}");
-    Message { stdout: String::new(), stderr, exit: Exit::Error }
+    ParserMessage { stdout: String::new(), stderr, exit: Exit::Error }
 }

@@ -3,7 +3,7 @@
 use clap::{Command, CommandFactory, FromArgMatches};
 
 /// A tool's tree of commands.
-pub(crate) trait Tree: CommandFactory + FromArgMatches {
+pub(crate) trait CommandTree: CommandFactory + FromArgMatches {
     /// Returns the root with its flags, and at least the name and description of each subcommand.
     fn outline() -> Command {
         Self::command()

@@ -9,8 +9,8 @@ use super::annotation::{Annotation, WRITE_OUT, takes_program};
 use super::native_help::Detail;
 use super::pflag::Parsed;
 use super::{
-    Inherited, Message, Rejection, Style, UsageError, data_dir, is_completion_request, lock_flags,
-    lost_value_warnings, usage,
+    Inherited, ParserMessage, ParserRejection, Style, UsageError, data_dir, is_completion_request,
+    lock_flags, lost_value_warnings, usage,
 };
 use crate::base::diagnostic::Diagnostic;
 use crate::base::go;
@@ -35,7 +35,7 @@ impl<'c> Grammar<'c> {
         self.mode == Mode::Native
     }
 
-    pub(super) fn validate(&self, words: &[OsString]) -> Result<Validated<'c>, Rejection> {
+    pub(super) fn validate(&self, words: &[OsString]) -> Result<Validated<'c>, ParserRejection> {
         if is_completion_request(words) {
             return Err(self.complete(words, &|_| None).into());
         }
@@ -53,7 +53,7 @@ impl<'c> Grammar<'c> {
         if self.is_native() && takes_program(found.command()) {
             lock_flags::check(&found.words, &flags, &parsed).map_err(|error| {
                 let stderr = format!("Error: {error}\n");
-                Message { stdout: String::new(), stderr, exit: Exit::BadArgs }
+                ParserMessage { stdout: String::new(), stderr, exit: Exit::BadArgs }
             })?;
         }
         if parsed.help {
@@ -64,7 +64,7 @@ impl<'c> Grammar<'c> {
             if self.is_native() {
                 warnings += &lost_value_warnings(&parsed.given);
             }
-            return Err(Message { stderr: warnings, ..page }.into());
+            return Err(ParserMessage { stderr: warnings, ..page }.into());
         }
         if found.command().get_name() == "help" && found.path.len() == 2 {
             return Err(self.help_topic(&parsed.args).into());
@@ -101,7 +101,7 @@ impl<'c> Grammar<'c> {
         Ok((found.path, parsed, inherited))
     }
 
-    fn reject_subcommand(&self, path: &[&'c Command], word: &OsStr) -> Rejection {
+    fn reject_subcommand(&self, path: &[&'c Command], word: &OsStr) -> ParserRejection {
         let error = self.unknown(path, word);
         self.reject(path, UsageError::Other(error.trim_end().to_owned()))
     }
@@ -132,7 +132,7 @@ impl<'c> Grammar<'c> {
         }
     }
 
-    pub(super) fn no_command(&self, error: &str) -> Message {
+    pub(super) fn no_command(&self, error: &str) -> ParserMessage {
         let stderr = match self.mode {
             Mode::Compat if self.style.keeps_errors => String::new(),
             Mode::Compat => {
@@ -147,10 +147,10 @@ impl<'c> Grammar<'c> {
                 format!("Error: {error}\nRun '{} --help' for usage.\n", self.style.our_name)
             }
         };
-        Message { stdout: String::new(), stderr, exit: Exit::Error }
+        ParserMessage { stdout: String::new(), stderr, exit: Exit::Error }
     }
 
-    pub(super) fn reject(&self, path: &[&'c Command], error: UsageError) -> Rejection {
+    pub(super) fn reject(&self, path: &[&'c Command], error: UsageError) -> ParserRejection {
         let message = match &error {
             UsageError::UnknownCommand(text) => self.no_command(text),
             UsageError::Flag(flag) if self.is_native() => {
@@ -159,10 +159,10 @@ impl<'c> Grammar<'c> {
             }
             other => self.usage_error(path, &other.to_string()),
         };
-        Rejection { message, error: Some(error) }
+        ParserRejection { message, error: Some(error) }
     }
 
-    pub(super) fn usage_error(&self, path: &[&'c Command], error: &str) -> Message {
+    pub(super) fn usage_error(&self, path: &[&'c Command], error: &str) -> ParserMessage {
         let stderr = match self.mode {
             Mode::Compat if self.style.keeps_errors => format!("{}\n", self.usage(path)),
             Mode::Compat => {
@@ -179,19 +179,24 @@ impl<'c> Grammar<'c> {
                 format!("Error: {error}\n\nUsage: {name}{rest}\n\nFor more, try '{name} --help'.\n")
             }
         };
-        Message { stdout: String::new(), stderr, exit: Exit::Error }
+        ParserMessage { stdout: String::new(), stderr, exit: Exit::Error }
     }
 
-    fn page(&self, path: &[&'c Command], detail: Detail) -> Message {
+    fn page(&self, path: &[&'c Command], detail: Detail) -> ParserMessage {
         let stdout = match self.mode {
             Mode::Compat => self.help(path),
             Mode::Native => self.native_help(path, detail),
         };
-        Message { stdout, stderr: String::new(), exit: Exit::Success }
+        ParserMessage { stdout, stderr: String::new(), exit: Exit::Success }
     }
 
     /// Like `page`, but the first argument can select a command, as `ls` does after `lock`.
-    fn page_for(&self, path: &[&'c Command], first: Option<&OsString>, detail: Detail) -> Message {
+    fn page_for(
+        &self,
+        path: &[&'c Command],
+        first: Option<&OsString>,
+        detail: Detail,
+    ) -> ParserMessage {
         let Some(inner) = self.argument_command(path) else { return self.page(path, detail) };
         if first.is_none_or(|word| word != inner.get_name()) {
             return self.page(path, detail);
@@ -209,7 +214,7 @@ impl<'c> Grammar<'c> {
         definitions::argument_command(&self.native_path(path))
     }
 
-    fn help_topic(&self, topic: &[OsString]) -> Message {
+    fn help_topic(&self, topic: &[OsString]) -> ParserMessage {
         match self.find(topic) {
             Ok(found) => self.page_for(&found.path, found.words.first(), Detail::Long),
             Err(_) => {
@@ -220,7 +225,7 @@ impl<'c> Grammar<'c> {
                     Mode::Native => self.native_help(&[self.root], Detail::Short),
                 };
                 let stderr = format!("Unknown help topic [{}]\n{usage}", words.join(" "));
-                Message { stdout: String::new(), stderr, exit: Exit::Success }
+                ParserMessage { stdout: String::new(), stderr, exit: Exit::Success }
             }
         }
     }

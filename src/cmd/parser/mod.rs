@@ -35,9 +35,11 @@ pub(in crate::cmd) use annotation::{
     compat_usage, formats, runs_program, timeout_help, with_variant,
 };
 pub(crate) use bare_prefix::{BARE_PREFIX, PREFIX_BOOLEAN, PREFIX_SOURCE, PREFIX_VALUE};
-pub(in crate::cmd) use complete::{Lookup, Slot, complete, is_completion_request};
+pub(in crate::cmd) use complete::{
+    CompletionLookup, CompletionSlot, complete, is_completion_request,
+};
 pub(in crate::cmd) use data_dir::with_data_dir_flag;
-pub(crate) use deferred::Tree;
+pub(crate) use deferred::CommandTree;
 pub(in crate::cmd) use deferred::commands;
 pub(crate) use grammar::DASH_HINT;
 pub(crate) use grammar::Grammar;
@@ -48,7 +50,7 @@ pub(in crate::cmd) use native_help::{
 };
 pub use pflag::NATIVE_ONLY;
 pub(crate) use pflag::{Given, Parsed};
-pub(crate) use read::{Message, read_flags};
+pub(crate) use read::{ParserMessage, read_flags};
 pub(crate) use read::{global_flags, parse, parse_with_surplus, usage_error, with_help};
-pub(crate) use rejection::{FlagError, Rejection, UsageError};
+pub(crate) use rejection::{FlagError, ParserRejection, UsageError};
 pub(crate) use style::Style;

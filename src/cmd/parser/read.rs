@@ -6,12 +6,14 @@ use clap::{Command, CommandFactory};
 
 use super::pflag::{Flags, Given, Parsed};
 use super::placeholders::max_arguments;
-use super::{Grammar, Inherited, Rejection, Style, Tree, UsageError, is_completion_request};
+use super::{
+    CommandTree, Grammar, Inherited, ParserRejection, Style, UsageError, is_completion_request,
+};
 use crate::cmd::{Exit, Mode};
 
 /// A help page or usage error, which is printed instead of running a command.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) struct Message {
+pub(crate) struct ParserMessage {
     pub stdout: String,
     pub stderr: String,
     pub exit: Exit,
@@ -38,24 +40,24 @@ fn expand_version_flag(words: &[OsString], mode: Mode) -> Vec<OsString> {
 }
 
 /// Parses a command line without the program name. The error holds the help or message to print.
-pub(crate) fn parse<C: Tree>(
+pub(crate) fn parse<C: CommandTree>(
     words: &[OsString],
     mode: Mode,
     style: &Style,
-) -> Result<Line<C>, Rejection> {
+) -> Result<Line<C>, ParserRejection> {
     parse_with_surplus(words, mode, style).map(|(line, _)| line)
 }
 
 /// Like [`parse`], but also returns the arguments beyond those in the command's usage line.
-pub(crate) fn parse_with_surplus<C: Tree>(
+pub(crate) fn parse_with_surplus<C: CommandTree>(
     words: &[OsString],
     mode: Mode,
     style: &Style,
-) -> Result<(Line<C>, Vec<OsString>), Rejection> {
+) -> Result<(Line<C>, Vec<OsString>), ParserRejection> {
     let words = &expand_version_flag(words, mode)[..];
     let root = tree::<C>(words, mode, style);
     let grammar = Grammar { root: &root, mode, style };
-    let reject = |Rejection { message, error }| Rejection {
+    let reject = |ParserRejection { message, error }| ParserRejection {
         message: grammar.distinguish_from_verdict(words, message),
         error,
     };
@@ -81,7 +83,7 @@ pub(crate) fn parse_with_surplus<C: Tree>(
 }
 
 /// Builds only the part of the command tree that `words` need.
-fn tree<C: Tree>(words: &[OsString], mode: Mode, style: &Style) -> Command {
+fn tree<C: CommandTree>(words: &[OsString], mode: Mode, style: &Style) -> Command {
     let full_tree = || with_help(C::command());
     if is_completion_request(words) {
         return full_tree();
@@ -142,7 +144,7 @@ pub(crate) fn usage_error<C: CommandFactory>(
     error: &str,
     mode: Mode,
     style: &Style,
-) -> Message {
+) -> ParserMessage {
     let root = C::command();
     let grammar = Grammar { root: &root, mode, style };
     match root.find_subcommand(name) {

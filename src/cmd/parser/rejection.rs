@@ -1,6 +1,6 @@
 //! Why a command line does not run a command.
 
-use super::Message;
+use super::ParserMessage;
 
 /// An invalid flag. The messages are pflag's.
 #[derive(Debug, thiserror::Error)]
@@ -44,14 +44,14 @@ pub(crate) enum UsageError {
 
 /// The text to print instead of running a command.
 #[derive(Debug)]
-pub(crate) struct Rejection {
-    pub(crate) message: Message,
+pub(crate) struct ParserRejection {
+    pub(crate) message: ParserMessage,
     /// `None` if the line asks for help or for completions.
     pub(crate) error: Option<UsageError>,
 }
 
-impl From<Message> for Rejection {
-    fn from(message: Message) -> Self {
+impl From<ParserMessage> for ParserRejection {
+    fn from(message: ParserMessage) -> Self {
         Self { message, error: None }
     }
 }

@@ -2,7 +2,7 @@
 
 use std::ffi::OsString;
 
-use super::{Grammar, Message};
+use super::{Grammar, ParserMessage};
 use crate::cmd::Exit;
 
 /// The flag that reserves exit code 1 for results.
@@ -13,8 +13,8 @@ impl Grammar<'_> {
     pub(super) fn distinguish_from_verdict(
         &self,
         words: &[OsString],
-        mut message: Message,
-    ) -> Message {
+        mut message: ParserMessage,
+    ) -> ParserMessage {
         if !self.is_native() || message.exit != Exit::Error {
             return message;
         }

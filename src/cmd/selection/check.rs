@@ -14,9 +14,10 @@ use crate::base::text::shell::quote_path;
 use crate::cmd::Error;
 use crate::cmd::analysis::escape;
 use crate::cmd::output::warn;
-pub(crate) use crate::keys::analysis::Keys;
+pub(crate) use crate::keys::analysis::CandidateKeys;
 use crate::keys::analysis::{
-    Evidence, ExclusionSearch, Glob, Miss, Patterns, Scope, Selector, SourceError, Suspect,
+    ExclusionEvidence, ExclusionSearch, Glob, KeyScope, KeySelector, Miss, Patterns, SourceError,
+    Suspect,
 };
 
 const FOLLOWER_HINT: &str =
@@ -48,7 +49,7 @@ struct Misspelling {
 
 /// Warns about the patterns that probably do not mean what the user expects. `followers` are the
 /// arguments that directly follow an exclusion.
-pub(super) fn warn_about_spelling(selector: &Selector, followers: &[OsString]) {
+pub(super) fn warn_about_spelling(selector: &KeySelector, followers: &[OsString]) {
     let Patterns { globs, exclusions } = selector.patterns();
     for glob in globs {
         if let Some(rest) = glob.after_negation() {
@@ -73,12 +74,12 @@ pub(super) fn warn_about_spelling(selector: &Selector, followers: &[OsString]) {
 }
 
 /// Returns the followers that select keys. The only selection of a command is not doubtful.
-fn doubtful_followers<'a>(selector: &Selector, followers: &'a [OsString]) -> Vec<&'a [u8]> {
+fn doubtful_followers<'a>(selector: &KeySelector, followers: &'a [OsString]) -> Vec<&'a [u8]> {
     let base = selector.without_patterns();
     let mut words = Vec::from_iter(followers.iter().map(|word| word.as_bytes()));
     match base.scopes() {
-        [Scope::Range(start, _)] if words.contains(&&start[..]) => words.clear(),
-        [Scope::Range(_, end)] => words.retain(|word| end.as_deref() == Some(word)),
+        [KeyScope::Range(start, _)] if words.contains(&&start[..]) => words.clear(),
+        [KeyScope::Range(_, end)] => words.retain(|word| end.as_deref() == Some(word)),
         _ if selector.terms().len() + base.exact_keys().len() < 2 => words.clear(),
         _ => words.retain(|word| selects(base, word)),
     }
@@ -86,12 +87,12 @@ fn doubtful_followers<'a>(selector: &Selector, followers: &'a [OsString]) -> Vec
 }
 
 /// Returns whether `word` is one of the exact keys or prefixes.
-fn selects(selector: &Selector, word: &[u8]) -> bool {
+fn selects(selector: &KeySelector, word: &[u8]) -> bool {
     selector.names(word) || selector.prefixes().iter().any(|prefix| prefix == word)
 }
 
 /// Describes a selection that only its exclusions narrow.
-fn covers_cluster(selector: &Selector) -> Option<String> {
+fn covers_cluster(selector: &KeySelector) -> Option<String> {
     let Patterns { globs, exclusions } = selector.patterns();
     let has_all =
         globs.is_empty() || globs.iter().flat_map(Glob::alternatives).any(|it| it.is_all());
@@ -104,7 +105,7 @@ fn covers_cluster(selector: &Selector) -> Option<String> {
 }
 
 /// Describes the effect of an empty prefix, which an unset variable produces, on a `command`.
-pub(crate) fn describe_empty_prefix(selector: &Selector, command: &str) -> Option<String> {
+pub(crate) fn describe_empty_prefix(selector: &KeySelector, command: &str) -> Option<String> {
     let has_empty_prefix = selector.prefixes().iter().any(Vec::is_empty);
     let scope = match covers_cluster(selector) {
         Some(scope) => scope,
@@ -116,7 +117,7 @@ pub(crate) fn describe_empty_prefix(selector: &Selector, command: &str) -> Optio
 }
 
 /// Names a selection in a confirmation prompt.
-pub(crate) fn name_in_prompt(selector: &Selector) -> String {
+pub(crate) fn name_in_prompt(selector: &KeySelector) -> String {
     covers_cluster(selector).unwrap_or_else(|| selector.to_string())
 }
 
@@ -131,16 +132,16 @@ fn quote(text: &[u8]) -> String {
 /// Looks for the keys of `selector` that its patterns or `followers` were meant to leave out. If
 /// there are none, it warns about the exclusions that match no key of `known`.
 pub(crate) fn find_mistakes(
-    selector: &Selector,
-    known: &Selector,
+    selector: &KeySelector,
+    known: &KeySelector,
     followers: &[OsString],
-    keys: &[Keys<'_>],
+    keys: &[CandidateKeys<'_>],
 ) -> Result<Mistakes, SourceError> {
     let misspellings = misspelled_exclusions(selector, followers);
     let as_suspect = |it: &Misspelling| Suspect { exclusion: None, meanings: it.meanings.clone() };
     let mut suspects = Vec::from_iter(misspellings.iter().map(as_suspect));
     let terms = selector.terms();
-    let prefixes = terms.iter().filter_map(|term| term.scopes().first().map(Scope::start));
+    let prefixes = terms.iter().filter_map(|term| term.scopes().first().map(KeyScope::start));
     let bases = Vec::from_iter(prefixes);
     let exclusions = &selector.patterns().exclusions;
     for exclusion in exclusions.iter().flat_map(Glob::alternatives) {
@@ -149,7 +150,7 @@ pub(crate) fn find_mistakes(
     }
     let search =
         ExclusionSearch { suspects: &suspects, selector, known, excuses: shares_separator };
-    let Evidence { is_used, misses } = search.run(keys)?;
+    let ExclusionEvidence { is_used, misses } = search.run(keys)?;
     let mut mistakes = Vec::new();
     for Miss { suspect, meaning, key } in misses {
         let (name, hint) = match &suspects[suspect].exclusion {
@@ -196,15 +197,16 @@ fn warn_about_unused(exclusions: &[Glob], is_used: &[bool]) {
 }
 
 /// Returns whether an absolute pattern matches keys outside the selection, as in a shared list.
-fn is_meant_elsewhere(pattern: &Glob, known: &Selector, keys: &[Keys<'_>]) -> bool {
-    let has_match = |keys: &Keys<'_>| matches!(keys.has_match(&Selector::all(), pattern), Ok(true));
+fn is_meant_elsewhere(pattern: &Glob, known: &KeySelector, keys: &[CandidateKeys<'_>]) -> bool {
+    let has_match =
+        |keys: &CandidateKeys<'_>| matches!(keys.has_match(&KeySelector::all(), pattern), Ok(true));
     let mut live = keys.iter().filter(|keys| keys.are_live());
     let start = pattern.literal_start();
     matches!(start, [b'/', _, ..]) && !known.contains(start) && live.any(has_match)
 }
 
 /// Returns the globs that start with `!`, and the followers that are likely further exclusions.
-fn misspelled_exclusions(selector: &Selector, followers: &[OsString]) -> Vec<Misspelling> {
+fn misspelled_exclusions(selector: &KeySelector, followers: &[OsString]) -> Vec<Misspelling> {
     let suspect = |name, meant: &[u8], hint| Misspelling {
         name,
         meanings: Vec::from_iter(Glob::exclusion(meant)),

@@ -4,20 +4,20 @@ use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
 use std::sync::{Mutex, PoisonError};
 
 use crate::cmd::output::{warn, write_hint};
-use crate::keys::analysis::{Selector, Unmatched};
+use crate::keys::analysis::{KeySelector, Unmatched};
 
 /// Collects the keys of a selection from any number of threads.
 #[derive(Debug)]
-pub(crate) struct Coverage<'a> {
-    selector: &'a Selector,
+pub(crate) struct SelectionCoverage<'a> {
+    selector: &'a KeySelector,
     unmatched: Mutex<Unmatched<'a>>,
     has_keys: AtomicBool,
     /// Every part of the selection has a key, so further keys need no lock.
     is_complete: AtomicBool,
 }
 
-impl<'a> Coverage<'a> {
-    pub(crate) fn new(selector: &'a Selector) -> Self {
+impl<'a> SelectionCoverage<'a> {
+    pub(crate) fn new(selector: &'a KeySelector) -> Self {
         let unmatched = Mutex::new(Unmatched::new(selector));
         Self { selector, unmatched, has_keys: false.into(), is_complete: false.into() }
     }
@@ -43,7 +43,7 @@ impl<'a> Coverage<'a> {
 }
 
 /// Warns that a selection matches no key.
-pub(crate) fn warn_empty(selector: &Selector) {
+pub(crate) fn warn_empty(selector: &KeySelector) {
     if selector.is_all() {
         return;
     }

@@ -8,7 +8,7 @@ use crate::cmd::analysis::NO_KEY;
 use crate::cmd::output::warn;
 use crate::cmd::parser::{EMPTY_PREFIX, NATIVE_ONLY, PREFIX_BOOLEAN, PREFIX_VALUE};
 use crate::cmd::{Error, Exit};
-use crate::keys::analysis::Selector;
+use crate::keys::analysis::KeySelector;
 
 // A doc comment here would replace the description of each command that flattens these flags.
 #[derive(Debug, Clone, Default, clap::Args)]
@@ -66,7 +66,7 @@ impl KeyArgs {
         args: &[OsString],
         prefix: bool,
         from_key: bool,
-    ) -> Result<Option<Selector>, Error> {
+    ) -> Result<Option<KeySelector>, Error> {
         if self.objects.has_root() && !self.objects.is_set() {
             return Err(Error::usage("--k8s-root needs --namespace or --resource"));
         }
@@ -85,7 +85,7 @@ impl KeyArgs {
         args: &[OsString],
         prefix: bool,
         from_key: bool,
-    ) -> Result<Selector, Error> {
+    ) -> Result<KeySelector, Error> {
         let expected_args = if prefix { 1 } else { 0 };
         if self.objects.is_set() && (from_key || args.len() != expected_args) {
             return Err(Error::usage(
@@ -108,7 +108,7 @@ impl KeyArgs {
                 if key.is_empty() {
                     return Err(Error::usage(EMPTY_KEY));
                 }
-                return Ok(Selector::of_request(&key, &range_end).matching(patterns));
+                return Ok(KeySelector::of_request(&key, &range_end).matching(patterns));
             }
             _ => {
                 return Err(Error::usage(
@@ -124,6 +124,6 @@ impl KeyArgs {
             warn(EMPTY_PREFIX);
         }
         let objects = self.objects.filter(&prefixes, false).map_err(Error::usage)?;
-        Ok(Selector::new(prefixes, keys, objects).matching(patterns))
+        Ok(KeySelector::new(prefixes, keys, objects).matching(patterns))
     }
 }

@@ -1,6 +1,7 @@
 //! The arguments and flags that select keys, such as `--prefix`, `--glob` and `--exclude`.
 //!
-//! They produce an [`analysis::Selector`](crate::keys::analysis::Selector), which decides what matches.
+//! They produce an [`analysis::KeySelector`](crate::keys::analysis::KeySelector), which decides
+//! what matches.
 
 mod check;
 mod coverage;
@@ -10,8 +11,10 @@ mod patterns;
 mod range_args;
 mod selector;
 
-pub(crate) use check::{Keys, Mistakes, describe_empty_prefix, find_mistakes, name_in_prompt};
-pub(crate) use coverage::{Coverage, warn_empty};
+pub(crate) use check::{
+    CandidateKeys, Mistakes, describe_empty_prefix, find_mistakes, name_in_prompt,
+};
+pub(crate) use coverage::{SelectionCoverage, warn_empty};
 pub(crate) use key_args::KeyArgs;
 pub(crate) use patterns::PatternArgs;
 pub(crate) use range_args::{

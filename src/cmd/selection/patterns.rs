@@ -3,10 +3,10 @@
 use std::ffi::OsString;
 use std::os::unix::ffi::OsStrExt;
 
-use super::check::{Keys, Mistakes, find_mistakes, warn_about_spelling};
+use super::check::{CandidateKeys, Mistakes, find_mistakes, warn_about_spelling};
 use crate::base::go::flags::quoted;
 use crate::cmd::parser::{AFTER_EXCLUDE, NATIVE_ONLY};
-use crate::keys::analysis::{Glob, GlobError, GlobSet, Patterns, Selector, SourceError};
+use crate::keys::analysis::{Glob, GlobError, GlobSet, KeySelector, Patterns, SourceError};
 
 // A doc comment here would replace the description of each command that flattens these flags.
 #[derive(Debug, Clone, Default, clap::Args)]
@@ -47,15 +47,15 @@ impl PatternArgs {
     }
 
     /// Warns about the likely mistakes of a command that only shows keys.
-    pub(super) fn warn(&self, selector: &Selector) {
+    pub(super) fn warn(&self, selector: &KeySelector) {
         warn_about_spelling(selector, &self.after_exclude);
     }
 
     /// Checks the selection of a command that writes or exports `keys`.
     pub(crate) fn check(
         &self,
-        selector: &Selector,
-        keys: &[Keys<'_>],
+        selector: &KeySelector,
+        keys: &[CandidateKeys<'_>],
     ) -> Result<Mistakes, SourceError> {
         let known = selector.without_exclusions();
         let mistakes = find_mistakes(selector, &known, &self.after_exclude, keys)?;

@@ -12,8 +12,8 @@ use crate::cmd::analysis::escape;
 use crate::cmd::output::{warn, write_note};
 use crate::cmd::parser::{BARE_PREFIX, EMPTY_PREFIX, NATIVE_ONLY};
 use crate::format::data_dir::layout;
-use crate::keys::analysis::{ObjectFilter, Selector};
-use crate::keys::kubernetes::{ResourceName, Root};
+use crate::keys::analysis::{KeySelector, ObjectFilter};
+use crate::keys::kubernetes::{KubernetesRoot, ResourceName};
 
 pub(super) const EMPTY_KEY: &str = "the key must not be empty";
 
@@ -84,7 +84,7 @@ impl SelectorArgs {
         &self,
         rest: &[OsString],
         inputs: usize,
-    ) -> Result<(Selector, Vec<OsString>), SelectionError> {
+    ) -> Result<(KeySelector, Vec<OsString>), SelectionError> {
         self.parse(rest, inputs, Positional::PlainPrefix)
     }
 
@@ -94,7 +94,7 @@ impl SelectorArgs {
         rest: &[OsString],
         inputs: usize,
         is_optional: bool,
-    ) -> Result<(Selector, Vec<OsString>), SelectionError> {
+    ) -> Result<(KeySelector, Vec<OsString>), SelectionError> {
         let others = rest.iter().skip_while(|word| is_clearly_prefix(word)).count();
         let is_omitted = is_optional && self.prefix.is_empty() && others + 1 == inputs;
         let inputs = if is_omitted { inputs - 1 } else { inputs };
@@ -114,7 +114,7 @@ impl SelectorArgs {
         rest: &[OsString],
         inputs: usize,
         positional: Positional,
-    ) -> Result<(Selector, Vec<OsString>), SelectionError> {
+    ) -> Result<(KeySelector, Vec<OsString>), SelectionError> {
         let parsed = self.build(rest, inputs, positional)?;
         self.patterns.warn(&parsed.0);
         self.warn_about_empty_prefix();
@@ -135,7 +135,7 @@ impl SelectorArgs {
         rest: &[OsString],
         inputs: usize,
         positional: Positional,
-    ) -> Result<(Selector, Vec<OsString>), SelectionError> {
+    ) -> Result<(KeySelector, Vec<OsString>), SelectionError> {
         let mut prefixes = self.prefix.clone();
         let mut keys = self.exact_key.clone();
         let mut rest = rest.to_vec();
@@ -189,7 +189,7 @@ impl SelectorArgs {
         let objects =
             self.objects.filter(&prefixes, self.needs_root).map_err(SelectionError::Invalid)?;
         let patterns = self.patterns.parse().map_err(SelectionError::Invalid)?;
-        Ok((Selector::new(prefixes, bytes(&keys), objects).matching(patterns), files))
+        Ok((KeySelector::new(prefixes, bytes(&keys), objects).matching(patterns), files))
     }
 }
 
@@ -235,7 +235,7 @@ impl ObjectArgs {
     /// Returns the roots for a key or a range. `end` has the meaning of etcd's `range_end`.
     ///
     /// `--k8s-root` does not narrow a range, so it must contain the range.
-    pub(crate) fn root_of(&self, [start, end]: [&[u8]; 2]) -> Result<Root, String> {
+    pub(crate) fn root_of(&self, [start, end]: [&[u8]; 2]) -> Result<KubernetesRoot, String> {
         let root = self.root()?;
         let contains =
             |root: &[u8]| start.starts_with(root) && end != b"\0" && end <= &prefix_end(root)[..];
@@ -248,11 +248,11 @@ impl ObjectArgs {
     }
 
     /// Returns the roots that `--k8s-root` names, or the default ones.
-    fn root(&self) -> Result<Root, String> {
+    fn root(&self) -> Result<KubernetesRoot, String> {
         if self.k8s_root.iter().any(|root| root.is_empty()) {
             return Err("--k8s-root must not be empty".into());
         }
-        Ok(Root::new(bytes(&self.k8s_root)))
+        Ok(KubernetesRoot::new(bytes(&self.k8s_root)))
     }
 
     pub(super) fn filter(
@@ -270,7 +270,7 @@ impl ObjectArgs {
             let mut notes: Vec<_> = prefixes.iter().filter_map(|it| describe_guess(it)).collect();
             notes.dedup();
             notes.iter().for_each(write_note);
-            filter.root = Root::for_prefixes(prefixes);
+            filter.root = KubernetesRoot::for_prefixes(prefixes);
         }
         let has_objects = |prefix: &[u8]| {
             filter.root.prefixes().any(|root| root.starts_with(prefix) || prefix.starts_with(root))
@@ -287,7 +287,7 @@ impl ObjectArgs {
 
 /// Returns the note about the root that `prefix` suggests, if that is not a default root.
 fn describe_guess(prefix: &[u8]) -> Option<String> {
-    let root = Root::guess(prefix)?;
+    let root = KubernetesRoot::guess(prefix)?;
     let next = prefix[root.len()..].split(|byte| *byte == b'/').find(|name| !name.is_empty());
     Some(if next.is_some_and(|name| name.contains(&b'.')) {
         let prefix = escape(prefix);

@@ -9,10 +9,10 @@ use crate::base::text::shell::quote;
 use crate::cmd::input::{WalChoice, describe_truncation, environment, identities, parse_size};
 use crate::cmd::offline::salvage_hint;
 use crate::cmd::{Mode, Progress};
-use crate::deployment::server_config::{Flag, Property, Values};
+use crate::deployment::server_config::{Flag, FlagValues, Property};
 use crate::format::data_dir::layout;
-use crate::format::input::{self, Input};
-use crate::recovery::source::SourceError;
+use crate::format::input::{self, UnpackedInput};
+use crate::recovery::source::CheckedInputError;
 use crate::server::{self, FromError};
 
 /// The backup to serve, and the limits for unpacking it.
@@ -21,20 +21,21 @@ pub(super) struct Backup {
     pub(super) path: PathBuf,
     /// `--quota-backend-bytes` was not given.
     pub(super) default_quota: bool,
-    pub(super) unpacking: input::Options,
+    pub(super) unpacking: input::InputOptions,
     /// The flags that `unpacking` was made from, for a suggested command.
     flags: String,
 }
 
 impl Backup {
-    pub(super) fn new(values: &Values) -> Result<Option<Self>, String> {
+    pub(super) fn new(values: &FlagValues) -> Result<Option<Self>, String> {
         let Some(path) = values.path(Flag::From) else {
             let stray = Flag::with(Property::Unpacking).find(|&flag| values.is_set(flag));
             return stray.map_or(Ok(None), |flag| Err(format!("--{flag} requires --from")));
         };
         let select = values.path(Flag::ArchivePath);
         let identities = identities(values.path(Flag::Identity).as_slice());
-        let mut unpacking = input::Options { select, identities, ..input::Options::default() };
+        let mut unpacking =
+            input::InputOptions { select, identities, ..input::InputOptions::default() };
         if values.is_set(Flag::MaxUnpackedSize) {
             unpacking.max_bytes = parse_size(values.text(Flag::MaxUnpackedSize))
                 .map_err(|error| format!("--max-unpacked-size: {error}"))?;
@@ -50,8 +51,9 @@ impl Backup {
     }
 
     /// Downloads, rebuilds or unpacks the backup below `temporary`, if it needs that.
-    pub(super) fn unpack(&self, temporary: &Path, mode: Mode) -> Result<Input, Error> {
-        let options = input::Options { temporary: temporary.to_owned(), ..self.unpacking.clone() };
+    pub(super) fn unpack(&self, temporary: &Path, mode: Mode) -> Result<UnpackedInput, Error> {
+        let options =
+            input::InputOptions { temporary: temporary.to_owned(), ..self.unpacking.clone() };
         let progress = Progress::start(mode, "unpacking the backup");
         let report = |done, total: Option<u64>| {
             if let Some(total) = total {
@@ -83,14 +85,14 @@ impl Backup {
     /// Adds the next step, and replaces the temporary paths, which are gone by the time it is read.
     ///
     /// `copy` is the data directory that the backup was copied to.
-    pub(super) fn explain(&self, error: Error, input: &Input, copy: &Path) -> Error {
+    pub(super) fn explain(&self, error: Error, input: &UnpackedInput, copy: &Path) -> Error {
         // A full disk is not the backup's fault.
         if server::is_write_error(&error) {
             return error;
         }
         let message = input.display(&replace_copy_path(&error.to_string(), copy, input.path()));
         match &error {
-            Error::Backup(FromError::Source(SourceError::Refused(refusal))) => {
+            Error::Backup(FromError::Source(CheckedInputError::Refused(refusal))) => {
                 // A truncated snapshot has lost its hash, so it is checked as a plain database.
                 if let Some(truncation) = describe_truncation(input.path()) {
                     return error.in_data(&self.path, input.display(&truncation));
@@ -103,7 +105,7 @@ impl Backup {
                 };
                 Error::DamagedBackup { message, hint }
             }
-            Error::Backup(FromError::Source(SourceError::UncommittedDelete { .. })) => {
+            Error::Backup(FromError::Source(CheckedInputError::UncommittedDelete { .. })) => {
                 let hint = "to choose, run `ekutl snapshot restore` with --include-uncommitted=true or =false, \
                             and serve its result";
                 Error::DamagedBackup { message, hint: hint.to_owned() }

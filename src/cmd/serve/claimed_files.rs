@@ -7,11 +7,11 @@ use std::time::{Duration, Instant};
 use super::background::detach::Detached;
 use super::error::Error;
 use super::ready::ReadyFile;
-use super::settings::Settings;
+use super::settings::ServeSettings;
 use super::temporary_dir::TemporaryDir;
 use super::{sockets, store};
 use crate::cmd::Mode;
-use crate::server::{ListenerKind, OwnedDirectory, Socket};
+use crate::server::{BoundSocket, ListenerKind, OwnedDirectory};
 
 /// How long a server that has lost its directory may keep its address and its files.
 const PREDECESSOR_TIMEOUT: Duration = Duration::from_secs(2);
@@ -28,7 +28,7 @@ pub(super) struct ClaimedFiles {
 /// The listening sockets.
 pub(super) struct Bound {
     /// One socket per listener.
-    pub(super) sockets: Vec<Socket>,
+    pub(super) sockets: Vec<BoundSocket>,
     /// The first client endpoint.
     pub(super) endpoint: String,
 }
@@ -36,7 +36,7 @@ pub(super) struct Bound {
 impl ClaimedFiles {
     /// Also updates `settings` with the chosen ports and the temporary directory.
     pub(super) fn claim(
-        settings: &mut Settings,
+        settings: &mut ServeSettings,
         detached: Option<Detached>,
         mode: Mode,
     ) -> Result<(Self, Bound), Error> {
@@ -69,7 +69,7 @@ impl ClaimedFiles {
     }
 
     /// Returns the directory that holds the data and the generated certificates.
-    pub(super) fn root<'a>(&'a self, settings: &'a Settings) -> &'a Path {
+    pub(super) fn root<'a>(&'a self, settings: &'a ServeSettings) -> &'a Path {
         self.temporary.as_ref().map_or(&settings.options.data_dir, TemporaryDir::path)
     }
 }
@@ -85,7 +85,7 @@ fn when_free<T>(until: Instant, mut attempt: impl FnMut() -> Result<T, Error>) -
     }
 }
 
-fn bind(settings: &mut Settings, mode: Mode) -> Result<Bound, Error> {
+fn bind(settings: &mut ServeSettings, mode: Mode) -> Result<Bound, Error> {
     let mut bound = Vec::new();
     let mut urls = Vec::new();
     for (listener, has_free_port) in settings.listeners.iter_mut().zip(&settings.has_free_port) {

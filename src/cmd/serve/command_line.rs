@@ -16,7 +16,7 @@ use crate::base::diagnostic::Diagnostic;
 use crate::cmd::Exit;
 use crate::cmd::parser::with_switches;
 use crate::deployment::server_config::{
-    self, Flag, FlagDialect, Kind, Parsed, Support, Values, closest,
+    self, Flag, FlagDialect, FlagKind, FlagSupport, FlagValues, ParsedFlags, closest,
 };
 
 /// Flags of `docker`, `pg_ctl` and `supabase`, a flag that the command must have, and the hint.
@@ -40,7 +40,7 @@ pub(super) struct CommandLine {
     /// The command's own flags and its arguments.
     pub(super) matches: ArgMatches,
     /// Those of its flags that are in the flag table.
-    pub(super) flags: Values,
+    pub(super) flags: FlagValues,
 }
 
 /// Which flags of the table a command takes.
@@ -64,7 +64,7 @@ pub(super) fn parse(
     let sorted = words.sort(args);
     let Words { own, server, .. } = words;
     let error = match sorted.map(|()| server_config::parse(&server, FlagDialect::Ekd)) {
-        Ok(Parsed::Values(flags)) => match command.clone().try_get_matches_from(&own) {
+        Ok(ParsedFlags::Values(flags)) => match command.clone().try_get_matches_from(&own) {
             Ok(matches) => return Ok(CommandLine { matches, flags }),
             Err(error) if command.get_arguments().any(|arg| arg.get_id() == Flag::Seed.name()) => {
                 let hint = own.iter().find_map(|word| suggest_input(word.as_ref()));
@@ -72,11 +72,11 @@ pub(super) fn parse(
             }
             Err(error) => describe(&error),
         },
-        Ok(Parsed::ShortHelp) => return Err(print_help(with_switches(command).render_help())),
-        Ok(Parsed::Help) => return Err(print_help(with_switches(command).render_long_help())),
-        Ok(Parsed::Version) => return Err(print(help::version(false))),
-        Ok(Parsed::Stray(word)) => format!("unexpected argument {word:?}"),
-        Ok(Parsed::Usage(error)) | Err(error) => error,
+        Ok(ParsedFlags::ShortHelp) => return Err(print_help(with_switches(command).render_help())),
+        Ok(ParsedFlags::Help) => return Err(print_help(with_switches(command).render_long_help())),
+        Ok(ParsedFlags::Version) => return Err(print(help::version(false))),
+        Ok(ParsedFlags::Stray(word)) => format!("unexpected argument {word:?}"),
+        Ok(ParsedFlags::Usage(error)) | Err(error) => error,
     };
     let usage = command.render_usage();
     Err(usage_error(&format!("{error}\n\n{usage}\n\nSee `ekd {path} --help`.")))
@@ -126,12 +126,12 @@ impl<'a> Words<'a> {
         })
     }
 
-    fn server_kind(&self, name: &str) -> Option<Kind> {
+    fn server_kind(&self, name: &str) -> Option<FlagKind> {
         if self.takes == ServerFlags::Listed {
             return None;
         }
         match name {
-            "version" | "V" => Some(Kind::Bool),
+            "version" | "V" => Some(FlagKind::Bool),
             _ => server_config::kind_of(name),
         }
     }
@@ -166,7 +166,7 @@ impl<'a> Words<'a> {
             return self.push(arg, value, rest);
         }
         let kind = self.server_kind(&name).ok_or_else(|| self.unknown(&name))?;
-        self.server.push(join_value(&name, kind != Kind::Bool, value, rest)?);
+        self.server.push(join_value(&name, kind != FlagKind::Bool, value, rest)?);
         Ok(())
     }
 
@@ -179,7 +179,8 @@ impl<'a> Words<'a> {
         let name = arg.get_long().unwrap_or_default();
         let word = join_value(name, takes_value(arg), value, rest)?;
         // etcd has an obsolete `--force`, which is not that of `ekd rm`.
-        let is_in_table = Flag::from_name(name).is_some_and(|it| it.support() != Support::Obsolete);
+        let is_in_table =
+            Flag::from_name(name).is_some_and(|it| it.support() != FlagSupport::Obsolete);
         if is_in_table {
             self.server.push(word.clone());
         }

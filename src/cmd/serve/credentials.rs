@@ -3,7 +3,7 @@
 use std::path::{Path, PathBuf};
 
 use super::child::Changes;
-use super::settings::Settings;
+use super::settings::ServeSettings;
 use crate::base::text::shell::{quote, quote_path};
 use crate::base::tls::MutualTlsFiles;
 use crate::cmd::config::flag::Flag;
@@ -23,7 +23,7 @@ pub(super) struct Credentials {
 impl Credentials {
     /// `root` is the directory that holds the generated certificates.
     pub(super) fn new(
-        settings: &Settings,
+        settings: &ServeSettings,
         root: &Path,
         endpoint: &str,
         root_password: Option<String>,

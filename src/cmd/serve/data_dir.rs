@@ -10,7 +10,7 @@ use rustix::io::Errno;
 use crate::base::text::shell::quote_path;
 use crate::deployment::local_cluster;
 use crate::format::data_dir::{GITIGNORE, Kind, LOG_FILE, layout};
-use crate::server::{self, Options, STAGING_DIR};
+use crate::server::{self, STAGING_DIR, ServerOptions};
 
 /// Keeps the check quick in a directory with many files.
 const MAX_ENTRIES: usize = 1000;
@@ -20,7 +20,7 @@ pub(super) fn has_store(data_dir: &Path) -> bool {
 }
 
 /// Returns whether the server would find no data at all. It rebuilds a lost database from its WAL.
-pub(super) fn is_unused(options: &Options) -> bool {
+pub(super) fn is_unused(options: &ServerOptions) -> bool {
     let wal = options.wal_dir.clone().unwrap_or_else(|| options.data_dir.join(layout::WAL));
     !has_file(&options.data_dir.join(layout::SNAP), server::is_snap_file)
         && !has_file(&wal, server::is_wal_file)

@@ -5,11 +5,11 @@
 use std::ffi::OsString;
 use std::fs::File;
 
-use crate::base::password::{self, Origin};
+use crate::base::password::{self, PasswordOrigin};
 use crate::cmd::compat::go_error;
 use crate::deployment::server_config::image::bitnami::{ALLOW_NONE, ROOT_PASSWORD};
 use crate::deployment::server_config::image::cfg_variables;
-use crate::deployment::server_config::{Flag, Values, environment};
+use crate::deployment::server_config::{Flag, FlagValues, environment};
 
 type Variables = Vec<(OsString, OsString)>;
 
@@ -37,14 +37,14 @@ impl DropIn {
     }
 
     /// Checks the complete settings. Returns the password that root must have.
-    pub(super) fn apply(self, values: &mut Values) -> Result<Option<String>, String> {
+    pub(super) fn apply(self, values: &mut FlagValues) -> Result<Option<String>, String> {
         if self.root_password.is_some() && values.boolean(Flag::TestControls) {
             return Err(format!(
                 "a reset by --test-controls would disable authentication; replace {ROOT_PASSWORD} with --seed or --auto-auth"
             ));
         }
         if let Some(text) = &self.root_password
-            && let Err(flaw) = password::check(text.as_bytes(), Origin::Inline)
+            && let Err(flaw) = password::check(text.as_bytes(), PasswordOrigin::Inline)
         {
             values.warn(format!("{ROOT_PASSWORD} has {flaw}"));
         }

@@ -10,7 +10,7 @@ use rustix::process::Pid;
 
 use super::background::detach::{self, Detached, Prepared};
 use super::background::launcher::Launcher;
-use super::background::memory::Memory;
+use super::background::memory::StartSettings;
 use super::background::reset_store::StoreOrder;
 use super::background::restart::Handover;
 use super::background::restart_check::Predecessor;
@@ -22,15 +22,15 @@ use super::invocation::{Form, Invocation};
 use super::load::{Loaded, Loader};
 use super::log::{self, Log, LogError};
 use super::process::{self, Ended, Plan};
-use super::settings::Settings;
+use super::settings::ServeSettings;
 use super::{background, cluster, file_limit, help, ignored, parent, signals};
 use crate::base::diagnostic::Diagnostic;
 use crate::cmd::compat::go_error;
 use crate::cmd::output::color;
-use crate::cmd::parser::Slot;
+use crate::cmd::parser::CompletionSlot;
 use crate::cmd::{Exit, Mode, Output, completion};
 use crate::deployment::server_config::rules::NO_ADVERTISED_URL;
-use crate::deployment::server_config::{self, Flag, Values};
+use crate::deployment::server_config::{self, Flag, FlagValues};
 use crate::server::{self, RequestSink};
 
 /// Runs `ekd` until it is stopped, and calls `on_ready` once the server accepts requests.
@@ -85,7 +85,8 @@ fn run(program: &OsStr, args: &[OsString], on_ready: fn()) -> Result<Exit, Exit>
 
 /// Runs a subcommand that does not take etcd's flags. Returns `None` for any other line.
 fn run_subcommand(program: &OsStr, args: &[OsString]) -> Option<Result<Exit, Exit>> {
-    let lookup = |slot: &Slot<'_>| (slot.name == "MEMBER").then(|| cluster::member_names(args));
+    let lookup =
+        |slot: &CompletionSlot<'_>| (slot.name == "MEMBER").then(|| cluster::member_names(args));
     if let Some(exit) = completion::intercept_with("ekd", help::command, args, &lookup) {
         return Some(Ok(exit));
     }
@@ -119,7 +120,7 @@ struct Startup<'a> {
 }
 
 impl Startup<'_> {
-    fn serve(&self, flags: Values) -> Result<Exit, Exit> {
+    fn serve(&self, flags: FlagValues) -> Result<Exit, Exit> {
         let Self { form, mode, detaches, on_ready, .. } = *self;
         let reject = |error| reject(error, form);
         let command = form.command();
@@ -129,8 +130,11 @@ impl Startup<'_> {
         let given = InstanceSpec::given(&flags);
         let (Loaded { mut values, root_password }, memory) = self.load(flags).map_err(reject)?;
         let handover = if detaches { Handover::received().map_err(reject)? } else { None };
-        let remembered =
-            if handover.is_none() { memory.as_ref().and_then(Memory::describe) } else { None };
+        let remembered = if handover.is_none() {
+            memory.as_ref().and_then(StartSettings::describe)
+        } else {
+            None
+        };
         if let Some(flags) = &remembered {
             print_error(&format!("using the remembered settings: {flags}"));
         }
@@ -202,7 +206,7 @@ impl Startup<'_> {
     }
 
     /// Describes why a background server has not started.
-    fn explain(&self, error: &Error, values: &Values, has_remembered: bool) -> String {
+    fn explain(&self, error: &Error, values: &FlagValues, has_remembered: bool) -> String {
         let mut diagnostic = error.diagnostic();
         if self.form == Form::Start && matches!(error, Error::AuthDisabled | Error::UnknownLogin) {
             diagnostic = diagnostic.hint(reset_hint(values));
@@ -214,26 +218,26 @@ impl Startup<'_> {
     }
 
     /// Completes the flags. For stored data, `ekd start` adds the settings of its last start.
-    fn load(&self, flags: Values) -> Result<(Loaded, Option<Memory>), String> {
+    fn load(&self, flags: FlagValues) -> Result<(Loaded, Option<StartSettings>), String> {
         let loader = Loader::new(self.form.command().is_some());
         let mut loaded = loader.load(flags.clone())?;
         if self.form != Form::Start || loaded.values.is_temporary() {
             return Ok((loaded, None));
         }
-        let memory = Memory::recall(flags, &mut loaded.values, &loader)?;
+        let memory = StartSettings::recall(flags, &mut loaded.values, &loader)?;
         // A remembered config file can ask for temporary data by now.
         let memory = (!loaded.values.is_temporary()).then_some(memory);
         Ok((loaded, memory))
     }
 
-    fn check_restart(&self, predecessor: &Predecessor, flags: Values) -> Result<(), String> {
+    fn check_restart(&self, predecessor: &Predecessor, flags: FlagValues) -> Result<(), String> {
         predecessor.check_config_file(&flags)?;
         let (Loaded { mut values, root_password }, _) = self.load(flags)?;
         let settings = self.validate(&mut values, root_password.as_deref())?;
         predecessor.check(&values, settings, root_password.as_deref(), self.mode)
     }
 
-    fn build_store(&self, order: &StoreOrder, flags: Values) -> Result<String, String> {
+    fn build_store(&self, order: &StoreOrder, flags: FlagValues) -> Result<String, String> {
         let (Loaded { mut values, root_password }, _) = self.load(flags)?;
         order.check_location(&values)?;
         let settings = self.validate(&mut values, root_password.as_deref())?;
@@ -246,14 +250,14 @@ impl Startup<'_> {
 
     fn validate(
         &self,
-        values: &mut Values,
+        values: &mut FlagValues,
         root_password: Option<&str>,
-    ) -> Result<Settings, String> {
+    ) -> Result<ServeSettings, String> {
         if values.boolean(Flag::Detach) && !self.detaches {
             return Err("a config file cannot set detach; pass --detach".to_owned());
         }
         values.advertises_listeners |= self.form == Form::Start;
-        let mut settings = Settings::new(values, self.mode).map_err(|error| {
+        let mut settings = ServeSettings::new(values, self.mode).map_err(|error| {
             // Programs match on the message in a JSON log.
             let allows_hint = !self.as_etcd() && Log::early().is_plain_text();
             let hint = (allows_hint && error == NO_ADVERTISED_URL)
@@ -265,7 +269,11 @@ impl Startup<'_> {
         Ok(settings)
     }
 
-    fn open_log(&self, values: &Values, detached: Option<&mut Detached>) -> Result<Arc<Log>, Exit> {
+    fn open_log(
+        &self,
+        values: &FlagValues,
+        detached: Option<&mut Detached>,
+    ) -> Result<Arc<Log>, Exit> {
         let mut log = Log::new(values, self.as_etcd()).map_err(|error| match error {
             LogError::Level(_) => usage_error(&error.to_string()),
             LogError::Other(text) => reject(text, self.form),
@@ -278,7 +286,7 @@ impl Startup<'_> {
     }
 
     /// Returns whether a failure is printed as text instead of being logged.
-    fn reports_as_text(&self, values: &Values, log: &Log) -> bool {
+    fn reports_as_text(&self, values: &FlagValues, log: &Log) -> bool {
         let has_log_flags = values.is_set(Flag::LogFormat) || values.is_set(Flag::LogOutputs);
         log.is_plain_text() || self.detaches || self.form.command().is_some() && !has_log_flags
     }
@@ -297,7 +305,7 @@ impl Startup<'_> {
 }
 
 /// Tells a user at a terminal how to reach the server of `ekd start`.
-fn print_next_step(flags: &Values) {
+fn print_next_step(flags: &FlagValues) {
     if io::stdout().is_terminal() && io::stderr().is_terminal() {
         let command = format!("eval \"$(ekd env{})\"", background::select::spell(flags));
         let hint = format!("to point this shell at the server, run `{command}`");
@@ -317,7 +325,7 @@ fn report_running(endpoint: &str, pid: i32, warning: Option<Diagnostic>) -> Exit
     print(format_args!("{endpoint}\n"))
 }
 
-fn log_configuration(values: &Values, as_etcd: bool) {
+fn log_configuration(values: &FlagValues, as_etcd: bool) {
     for (variable, message) in &values.unknown_variables {
         // Any value can be a secret, but etcd logs them.
         let variable = match variable.split_once('=') {

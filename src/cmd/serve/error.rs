@@ -16,13 +16,13 @@ use crate::deployment::server_config::closest;
 use crate::deployment::server_config::image::bitnami::ROOT_PASSWORD;
 use crate::format::data_dir::INSTANCE_FILE;
 use crate::format::input;
-use crate::server::{self, Address, DirectoryRefused as Refused, FromError};
+use crate::server::{self, DirectoryRefused, FromError, ListenAddress};
 
 #[derive(Debug, thiserror::Error)]
 pub(super) enum Error {
     /// Go's message, which scripts match on.
     #[error("listen {} {address}: bind: {}", address.network(), go_error(source))]
-    Bind { address: Address, source: io::Error, owner_hint: Option<String> },
+    Bind { address: ListenAddress, source: io::Error, owner_hint: Option<String> },
     #[error(
         "the open file limit is {limit}, and the server needs more than {}; raise it with \
          `ulimit -n`",
@@ -131,12 +131,12 @@ impl Error {
         match self {
             Self::Server(server::Error::Refused(reason)) => !matches!(
                 reason,
-                Refused::Voters { .. }
-                    | Refused::Removed { .. }
-                    | Refused::UncommittedDelete { .. }
-                    | Refused::V2 { .. }
-                    | Refused::Newer { .. }
-                    | Refused::NewerCluster { .. }
+                DirectoryRefused::Voters { .. }
+                    | DirectoryRefused::Removed { .. }
+                    | DirectoryRefused::UncommittedDelete { .. }
+                    | DirectoryRefused::V2 { .. }
+                    | DirectoryRefused::Newer { .. }
+                    | DirectoryRefused::NewerCluster { .. }
             ),
             Self::Server(error) if error.is_locked() => false,
             Self::Server(error) => matches!(error, Database(_) | Store(_) | Open(_) | Snap(_)),

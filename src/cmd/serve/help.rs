@@ -1,7 +1,7 @@
 //! The help, usage and version texts.
 
 use crate::cmd::parser::with_switches;
-use crate::deployment::server_config::{Flag, Kind, Property, Support};
+use crate::deployment::server_config::{Flag, FlagKind, FlagSupport, Property};
 use crate::server::VERSION;
 
 pub(super) const USAGE: &str = "ekd [OPTIONS]\n       ekd start|stop|restart|reset|rm|status|logs|env [INSTANCE] [OPTIONS]\n       \
@@ -69,7 +69,7 @@ pub(super) fn main_page() -> String {
     let shown = |flag: &Flag| match flag {
         Flag::DataDir | Flag::Name | Flag::ConfigFile => true,
         Flag::Forget => false,
-        _ => flag.support() == Support::Own && !flag.has(Property::Unpacking),
+        _ => flag.support() == FlagSupport::Own && !flag.has(Property::Unpacking),
     };
     let flags = Flag::all()
         .filter(shown)
@@ -163,7 +163,7 @@ pub(super) fn argument(flag: Flag) -> clap::Arg {
         .help(flag.help())
         .help_heading(flag.heading())
         .value_name(value_name(flag))
-        .hide(flag.support() == Support::Obsolete)
+        .hide(flag.support() == FlagSupport::Obsolete)
         .hide_short_help(!flag.has(Property::Common) && !flag.has(Property::Development));
     let arg = match flag {
         Flag::TestControls => {
@@ -182,7 +182,7 @@ pub(super) fn argument(flag: Flag) -> clap::Arg {
         arg.default_value(flag.default_value())
     };
     match flag.kind() {
-        Kind::Bool => arg.num_args(0..=1).require_equals(true).default_missing_value("true"),
+        FlagKind::Bool => arg.num_args(0..=1).require_equals(true).default_missing_value("true"),
         _ => arg,
     }
 }
@@ -190,12 +190,12 @@ pub(super) fn argument(flag: Flag) -> clap::Arg {
 fn value_name(flag: Flag) -> &'static str {
     let is_size = flag.has(Property::Bytes) || flag == Flag::MaxUnpackedSize;
     match flag.kind() {
-        Kind::Bool => "BOOL",
-        Kind::Duration => "DURATION",
+        FlagKind::Bool => "BOOL",
+        FlagKind::Duration => "DURATION",
         _ if is_size => "SIZE",
-        Kind::Int | Kind::Uint | Kind::Uint32 => "N",
-        Kind::Urls | Kind::Origins => "URLS",
-        Kind::List | Kind::Gates => "LIST",
+        FlagKind::Int | FlagKind::Uint | FlagKind::Uint32 => "N",
+        FlagKind::Urls | FlagKind::Origins => "URLS",
+        FlagKind::List | FlagKind::Gates => "LIST",
         _ => text_value_name(flag),
     }
 }

@@ -7,13 +7,13 @@ use super::background::paths::is_stream;
 use super::data_dir::{self, has_store};
 use super::invocation::Form;
 use super::load::own_image;
-use super::settings::Settings;
+use super::settings::ServeSettings;
 use super::volumes::Volumes;
 use crate::base::diagnostic::Diagnostic;
 use crate::base::text::shell::quote_path;
 use crate::cmd::{Mode, config};
-use crate::deployment::server_config::Values;
-use crate::deployment::server_config::ignored::{Harm, Ignored};
+use crate::deployment::server_config::FlagValues;
+use crate::deployment::server_config::ignored::{IgnoredHarm, IgnoredSetting};
 use crate::deployment::server_config::image::bitnami::{self, ROOT_PASSWORD};
 use crate::server;
 use crate::store::auth::ROOT;
@@ -22,8 +22,8 @@ use crate::store::auth::ROOT;
 ///
 /// `root_password` is the one that the drop-in image applies.
 pub(super) fn check(
-    values: &mut Values,
-    settings: &Settings,
+    values: &mut FlagValues,
+    settings: &ServeSettings,
     root_password: Option<&str>,
     form: Form<'_>,
     mode: Mode,
@@ -43,15 +43,15 @@ pub(super) fn check(
     }
     if !settings.is_temporary() {
         let mistake = data_dir::likely_mistake(&options.data_dir);
-        findings.extend(mistake.map(|text| Ignored { text, harm: Harm::NewStore }));
+        findings.extend(mistake.map(|text| IgnoredSetting { text, harm: IgnoredHarm::NewStore }));
     }
 
     let mut refusals = Vec::new();
-    for Ignored { text, harm } in findings {
+    for IgnoredSetting { text, harm } in findings {
         let is_harmful = match &harm {
-            Harm::Always => true,
-            Harm::NewStore => is_new_store,
-            Harm::OtherDirectory(path) => is_new_store || has_store(path),
+            IgnoredHarm::Always => true,
+            IgnoredHarm::NewStore => is_new_store,
+            IgnoredHarm::OtherDirectory(path) => is_new_store || has_store(path),
         };
         if is_harmful && mode == Mode::Native {
             refusals.push(text);
@@ -67,7 +67,7 @@ pub(super) fn check(
     refusal.map_or(Ok(()), |refusal| Err(refusal.to_string()))
 }
 
-fn ignored_password(settings: &Settings, applied: Option<&str>) -> Option<String> {
+fn ignored_password(settings: &ServeSettings, applied: Option<&str>) -> Option<String> {
     let file_variable = format!("{ROOT_PASSWORD}_FILE");
     let name = [&file_variable, ROOT_PASSWORD].into_iter().find(|name| is_given(name))?;
     // Only the server may read a pipe. It also reports an invalid seed.
@@ -97,7 +97,7 @@ fn ignored_password(settings: &Settings, applied: Option<&str>) -> Option<String
     ))
 }
 
-fn ignored_snapshot(settings: &Settings) -> Option<String> {
+fn ignored_snapshot(settings: &ServeSettings) -> Option<String> {
     let is_on = |name: &str| config::variable(name).is_some_and(|text| !bitnami::is_no(&text));
     let name = match bitnami::SNAPSHOT_SWITCHES.into_iter().find(|name| is_on(name)) {
         Some(name) => name,

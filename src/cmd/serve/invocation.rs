@@ -10,7 +10,7 @@ use crate::base::diagnostic::Diagnostic;
 use crate::cmd::output::help::{learn_more, overview};
 use crate::cmd::parser::with_switches;
 use crate::cmd::{Exit, Mode};
-use crate::deployment::server_config::{self, Flag, FlagDialect, Parsed, Values};
+use crate::deployment::server_config::{self, Flag, FlagDialect, FlagValues, ParsedFlags};
 
 const MISSING_COMMAND: &str = "missing command: ekd run [OPTIONS] -- COMMAND...";
 
@@ -36,7 +36,7 @@ impl<'a> Form<'a> {
 
     /// An empty value, as from an unset variable, must not select the default data directory.
     /// Only the plain form accepts one, as etcd does.
-    pub(super) fn check_selectors(self, flags: &Values) -> Result<(), String> {
+    pub(super) fn check_selectors(self, flags: &FlagValues) -> Result<(), String> {
         for flag in [Flag::DataDir, Flag::Name, Flag::ConfigFile] {
             if self != Self::Plain && flags.is_set(flag) && flags.text(flag).is_empty() {
                 return Err(format!("--{flag} is empty; give it a value or remove it"));
@@ -48,7 +48,7 @@ impl<'a> Form<'a> {
 
 /// A parsed command line.
 pub(super) enum Invocation<'a> {
-    Serve(Form<'a>, Box<Values>),
+    Serve(Form<'a>, Box<FlagValues>),
     /// Holds the page to print.
     Help(String),
     Version,
@@ -99,14 +99,14 @@ impl<'a> Invocation<'a> {
         let form = command.map_or(Form::Plain, Form::Run);
         let dialect = if mode == Mode::Compat { FlagDialect::Etcd } else { FlagDialect::Ekd };
         match server_config::parse(flags, dialect) {
-            Parsed::Values(values) => Self::serve(form, values),
-            Parsed::ShortHelp => Ok(Self::Help(short_help(form, mode))),
-            Parsed::Help => Ok(Self::Help(long_help(form, mode))),
-            Parsed::Version => Ok(Self::Version),
-            Parsed::Usage(error) => {
+            ParsedFlags::Values(values) => Self::serve(form, values),
+            ParsedFlags::ShortHelp => Ok(Self::Help(short_help(form, mode))),
+            ParsedFlags::Help => Ok(Self::Help(long_help(form, mode))),
+            ParsedFlags::Version => Ok(Self::Version),
+            ParsedFlags::Usage(error) => {
                 Err(format!("{error}\n\nUsage: {}\n\nSee `ekd --help`.", help::USAGE))
             }
-            Parsed::Stray(arg) => {
+            ParsedFlags::Stray(arg) => {
                 let may_be_command = mode == Mode::Native && args.first() == Some(&arg);
                 if may_be_command && let Some(error) = unknown_command(&arg) {
                     return Ok(Self::UnknownCommand(error));
@@ -116,7 +116,7 @@ impl<'a> Invocation<'a> {
         }
     }
 
-    fn serve(form: Form<'a>, mut values: Values) -> Result<Self, String> {
+    fn serve(form: Form<'a>, mut values: FlagValues) -> Result<Self, String> {
         if form == Form::Start {
             values.put(Flag::Detach, "true");
         }

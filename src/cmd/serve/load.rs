@@ -14,7 +14,7 @@ use crate::cmd::config;
 use crate::cmd::config::local_server::ENDPOINT_VARIABLES;
 use crate::deployment::server_config::image::OwnImage;
 use crate::deployment::server_config::{
-    Files, Flag, Property, Support, Values, environment, merge,
+    Flag, FlagSupport, FlagValues, Property, ServerFiles, environment, merge,
 };
 use crate::format::input::decode_text;
 
@@ -32,7 +32,7 @@ pub(super) struct Loader {
 }
 
 pub(super) struct Loaded {
-    pub(super) values: Values,
+    pub(super) values: FlagValues,
     /// The root password of the drop-in image.
     pub(super) root_password: Option<String>,
 }
@@ -45,7 +45,7 @@ impl Loader {
     }
 
     /// Completes the values from the command line.
-    pub(super) fn load(&self, mut values: Values) -> Result<Loaded, String> {
+    pub(super) fn load(&self, mut values: FlagValues) -> Result<Loaded, String> {
         let mut variables: Vec<_> = config::whole_environment().collect();
         variables.retain(|(name, _)| !ENDPOINT_VARIABLES.iter().any(|own| name == own));
         if self.for_command {
@@ -65,14 +65,14 @@ impl Loader {
     }
 }
 
-fn remove_server_variables(variables: &mut Vec<(OsString, OsString)>, values: &mut Values) {
+fn remove_server_variables(variables: &mut Vec<(OsString, OsString)>, values: &mut FlagValues) {
     remove_variables(variables, Flag::with(Property::Location).map(Flag::name));
     let member_flags = Flag::with(Property::Member).map(Flag::name).chain(OLD_MEMBER_FLAGS);
     let mut ignored = remove_variables(variables, member_flags);
     // Unless the command line decides on TLS, these would turn it on and lock the command out. The
     // command gets the certificate of `--auto-tls`.
     if !values.is_set(Flag::ListenClientUrls) && !values.is_set(Flag::CertFile) {
-        let locks_out = |flag: &Flag| flag.support() == Support::Etcd && *flag != Flag::AutoTls;
+        let locks_out = |flag: &Flag| flag.support() == FlagSupport::Etcd && *flag != Flag::AutoTls;
         let flags = Flag::with(Property::Tls).filter(locks_out).map(Flag::name);
         ignored.extend(remove_variables(variables, flags));
     }
@@ -105,7 +105,7 @@ pub(super) fn own_image() -> OwnImage {
     image.map(|image| image.with_host_network(is_host_network())).unwrap_or_default()
 }
 
-impl Files for Loader {
+impl ServerFiles for Loader {
     fn read(&self, path: &Path) -> Result<String, String> {
         if let Some((_, text)) = self.config_file.borrow().as_ref().filter(|it| it.0 == path) {
             return Ok(text.clone());
@@ -133,7 +133,7 @@ impl Files for Loader {
 }
 
 /// By default `ekd run` takes a free port, keeps no data and logs only warnings.
-fn apply_run_defaults(values: &mut Values) {
+fn apply_run_defaults(values: &mut FlagValues) {
     values.advertises_listeners = true;
     for (flag, default, alternatives) in [
         (Flag::Port, "0", &[Flag::ListenClientUrls][..]),
@@ -153,7 +153,7 @@ mod tests {
     #[test]
     fn run_defaults_yield_to_flags() {
         for (line, expected) in [("", (0, true)), ("--data-dir=x --port=7", (7, false))] {
-            let mut values = Values::from_line(line);
+            let mut values = FlagValues::from_line(line);
             apply_run_defaults(&mut values);
             assert_eq!((values.uint(Flag::Port), values.boolean(Flag::Ephemeral)), expected);
         }

@@ -24,7 +24,7 @@ use tracing::{Event, Level, Metadata, Subscriber};
 
 use crate::cmd::compat::{go_error, zap};
 use crate::deployment::server_config::rules::{check_log, log_level, log_outputs};
-use crate::deployment::server_config::{Flag, Values};
+use crate::deployment::server_config::{Flag, FlagValues};
 use crate::server::RequestEntry;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -59,7 +59,7 @@ impl Log {
     ///
     /// # Errors
     /// A flag's value is invalid, or a file cannot be opened.
-    pub(super) fn new(values: &Values, as_etcd: bool) -> Result<Self, LogError> {
+    pub(super) fn new(values: &FlagValues, as_etcd: bool) -> Result<Self, LogError> {
         let terminal = io::stderr().is_terminal() && !as_etcd;
         let has_log_flag = [Flag::LogLevel, Flag::LogFormat, Flag::LogOutputs]
             .into_iter()
@@ -416,7 +416,7 @@ mod tests {
 
     #[test]
     fn levels_and_formats_parse_as_in_zap() {
-        let of = |line: &str| Log::new(&Values::from_line(line), true);
+        let of = |line: &str| Log::new(&FlagValues::from_line(line), true);
         for (level, min_level) in [
             ("INFO", Level::INFO),
             ("", Level::INFO),

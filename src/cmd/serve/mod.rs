@@ -3,7 +3,7 @@
 //! ```text
 //! command line, environment, config file
 //!   -> invocation decides whether the line asks for a server; `command_line` parses each subcommand
-//!   -> load       merges the three sources into `server_config::Values`
+//!   -> load       merges the three sources into `server_config::FlagValues`
 //!   -> settings   validates the values and builds the server's options
 //!   -> ignored    stops a start in which a setting for data or protection has no effect
 //!   -> process    takes its `claimed_files`, opens the `store`, and serves until a signal or a failure

@@ -11,13 +11,13 @@ use std::time::{Duration, Instant};
 use nix::sys::signal::{SigSet, Signal};
 
 use super::background::detach::{Detached, SHORT_GRACE};
-use super::background::memory::Memory;
+use super::background::memory::StartSettings;
 use super::background::restart::Handover;
 use super::claimed_files::{Bound, ClaimedFiles};
 use super::credentials::Credentials;
 use super::error::Error;
 use super::log::Log;
-use super::settings::Settings;
+use super::settings::ServeSettings;
 use super::signals::{self, Event};
 use super::temporary_dir::TemporaryDir;
 use super::volumes::Volumes;
@@ -25,17 +25,19 @@ use super::{child, data_dir, ready, sockets, store};
 use crate::base::excerpt::Url;
 use crate::cmd::Mode;
 use crate::format::data_dir::layout;
-use crate::server::{self, Address, GRACE, RequestSink, Socket, Supervisor, VERSION};
+use crate::server::{
+    self, BoundSocket, GRACE, ListenAddress, RequestSink, ServerSupervisor, VERSION,
+};
 
 /// How often a background server checks that its directory is still there.
 const DIRECTORY_CHECK_INTERVAL: Duration = Duration::from_millis(250);
 
 pub(super) struct Plan<'a> {
-    pub(super) settings: Settings,
+    pub(super) settings: ServeSettings,
     /// Authentication is enabled with this password before the first client is served.
     pub(super) root_password: Option<String>,
     /// What `ekd start` remembers once the server is ready.
-    pub(super) memory: Option<Memory>,
+    pub(super) memory: Option<StartSettings>,
     pub(super) request_sink: Option<RequestSink>,
     pub(super) log: Arc<Log>,
     /// The command of `ekd run`.
@@ -55,7 +57,7 @@ pub(super) enum Ended {
 
 /// A server that accepts requests.
 struct Serving {
-    supervisor: Supervisor,
+    supervisor: ServerSupervisor,
     endpoint: String,
     credentials: Credentials,
     handover: Handover,
@@ -123,7 +125,7 @@ fn start(
     // An unusable certificate must not leave a seeded store behind.
     let tls = store::load_tls(settings, root, mode).map_err(explain)?;
     let password = store::seed(settings, guard.as_ref(), mode).map_err(explain)?;
-    let addresses: Vec<_> = sockets.iter().map(Socket::address).collect();
+    let addresses: Vec<_> = sockets.iter().map(BoundSocket::address).collect();
     let root_password = plan.root_password.as_deref();
     let mut launch =
         store::prepare(settings, root_password, sockets, tls.as_ref(), root, guard.as_ref(), mode)
@@ -160,7 +162,8 @@ fn start(
     let revision = launch.node.view().revision();
     let failures = sender.clone();
     // The receiver is gone if a signal came first.
-    let supervisor = Supervisor::start(launch, move || _ = failures.send(Event::ServerFailed))?;
+    let supervisor =
+        ServerSupervisor::start(launch, move || _ = failures.send(Event::ServerFailed))?;
     log_serving(settings, &addresses);
     drop(startup);
     let handover = Handover {
@@ -210,7 +213,7 @@ fn report_ready(
         ready::note_discarded_writes();
     }
     if let Some(detached) = &mut files.detached {
-        let save = |memory: &Memory| {
+        let save = |memory: &StartSettings| {
             memory.save(&plan.settings, endpoint, detached.log(), server.is_created)
         };
         let saved = plan.memory.as_ref().map(save).transpose().map_err(Error::Record)?;
@@ -241,7 +244,7 @@ fn wait(
 
 /// Shuts the server down, and removes its files. `ended` is the result of [`wait`].
 fn stop(
-    settings: &Settings,
+    settings: &ServeSettings,
     mut files: ClaimedFiles,
     server: Serving,
     ended: Result<Option<Ended>, Error>,
@@ -278,7 +281,7 @@ fn stop(
     Ok(ended)
 }
 
-fn log_start(settings: &Settings) {
+fn log_start(settings: &ServeSettings) {
     let options = &settings.options;
     let client_urls = Vec::from_iter(options.client_urls.iter().map(Url::new));
     tracing::info!(
@@ -296,7 +299,7 @@ fn log_start(settings: &Settings) {
     );
 }
 
-fn warn_about_open_access(settings: &Settings) {
+fn warn_about_open_access(settings: &ServeSettings) {
     // The default host applies only to the first listener.
     if let Some(listener) = settings.listeners.first() {
         tracing::warn!(
@@ -307,7 +310,7 @@ fn warn_about_open_access(settings: &Settings) {
     }
 }
 
-fn log_serving(settings: &Settings, addresses: &[std::io::Result<Address>]) {
+fn log_serving(settings: &ServeSettings, addresses: &[std::io::Result<ListenAddress>]) {
     tracing::info!("ready to serve client requests");
     tracing::info!(service = "", status = "SERVING", "grpc service status changed");
     for (listener, address) in settings.listeners.iter().zip(addresses) {

@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 use super::background::paths::is_stream;
 use super::error::Error;
 use crate::cmd::config;
-use crate::deployment::server_config::{Flag, Values, own_variables};
+use crate::deployment::server_config::{Flag, FlagValues, own_variables};
 use crate::keys::key_file::seed::Seed;
 use crate::server;
 use crate::store::auth::ROOT;
@@ -18,7 +18,7 @@ pub(super) struct SeedFile {
 }
 
 impl SeedFile {
-    pub(super) fn new(values: &Values) -> Self {
+    pub(super) fn new(values: &FlagValues) -> Self {
         Self {
             path: values.path(Flag::Seed),
             is_from_variable: values.is_seed_from_variable,

@@ -5,20 +5,24 @@ use std::net::{Ipv4Addr, Ipv6Addr};
 
 use super::background::port_owner;
 use super::error::Error;
-use super::settings::Listener;
+use super::settings::ListenerSettings;
 use crate::cmd::Mode;
-use crate::server::{Address, ListenerKind, Security, Socket, TlsListener};
+use crate::server::{BoundSocket, ListenAddress, ListenerKind, Security, TlsListener};
 
 /// Binds a listener, and replaces its port 0 with the port that the system chose.
-pub(super) fn bind(listener: &mut Listener, reuse_port: bool, mode: Mode) -> Result<Socket, Error> {
-    let socket = Socket::bind(&listener.address, reuse_port).map_err(|source| {
+pub(super) fn bind(
+    listener: &mut ListenerSettings,
+    reuse_port: bool,
+    mode: Mode,
+) -> Result<BoundSocket, Error> {
+    let socket = BoundSocket::bind(&listener.address, reuse_port).map_err(|source| {
         let owner_hint = match (&listener.address, source.kind(), mode) {
-            (Address::Tcp(it), ErrorKind::AddrInUse, Mode::Native) => port_owner::hint(*it),
+            (ListenAddress::Tcp(it), ErrorKind::AddrInUse, Mode::Native) => port_owner::hint(*it),
             _ => None,
         };
         Error::Bind { address: listener.address.clone(), source, owner_hint }
     })?;
-    if let Ok(Address::Tcp(bound)) = socket.address() {
+    if let Ok(ListenAddress::Tcp(bound)) = socket.address() {
         listener.set_port(bound.port());
     }
     Ok(socket)
@@ -26,10 +30,10 @@ pub(super) fn bind(listener: &mut Listener, reuse_port: bool, mode: Mode) -> Res
 
 /// Returns a socket as the server takes it. `tls` must be set if the listener uses TLS.
 pub(super) fn attach(
-    listener: &Listener,
-    socket: Socket,
+    listener: &ListenerSettings,
+    socket: BoundSocket,
     tls: Option<&TlsListener>,
-) -> (ListenerKind, Socket, Security) {
+) -> (ListenerKind, BoundSocket, Security) {
     let tls = || tls.expect("the settings require a certificate for a TLS listener").clone();
     let security = match (listener.tls, listener.plaintext) {
         (false, _) => Security::Plaintext,
@@ -40,13 +44,13 @@ pub(super) fn attach(
 }
 
 /// Returns the URL at which a client on this machine reaches a listener.
-pub(super) fn local_url(listener: &Listener) -> String {
+pub(super) fn local_url(listener: &ListenerSettings) -> String {
     let scheme = listener.scheme();
     match listener.address.clone() {
-        Address::Unix(path) => {
+        ListenAddress::Unix(path) => {
             format!("{scheme}://{}", std::path::absolute(&path).unwrap_or(path).display())
         }
-        Address::Tcp(mut address) => {
+        ListenAddress::Tcp(mut address) => {
             if address.ip().is_unspecified() {
                 let v6 = address.is_ipv6();
                 address.set_ip(if v6 {
@@ -61,7 +65,7 @@ pub(super) fn local_url(listener: &Listener) -> String {
 }
 
 /// Logs etcd's lines for a listener that is bound to `address`. Test harnesses wait for them.
-pub(super) fn announce(listener: &Listener, address: &Address) {
+pub(super) fn announce(listener: &ListenerSettings, address: &ListenAddress) {
     let traffic = match listener.kind {
         ListenerKind::Client => "grpc+http",
         ListenerKind::Grpc => "grpc",
@@ -84,18 +88,19 @@ pub(super) fn announce(listener: &Listener, address: &Address) {
 mod tests {
     use super::*;
 
-    fn listener(address: Address, tls: bool) -> Listener {
-        Listener { kind: ListenerKind::Client, address, plaintext: !tls, tls }
+    fn listener(address: ListenAddress, tls: bool) -> ListenerSettings {
+        ListenerSettings { kind: ListenerKind::Client, address, plaintext: !tls, tls }
     }
 
     #[test]
     fn wildcard_address_is_reached_on_loopback() {
-        let url = |text: &str, tls| local_url(&listener(Address::Tcp(text.parse().unwrap()), tls));
+        let url =
+            |text: &str, tls| local_url(&listener(ListenAddress::Tcp(text.parse().unwrap()), tls));
         assert_eq!(url("0.0.0.0:1", false), "http://127.0.0.1:1");
         assert_eq!(url("[::]:1", false), "http://[::1]:1");
         assert_eq!(url("10.0.0.1:1", true), "https://10.0.0.1:1");
         let here = std::env::current_dir().unwrap();
-        let url = local_url(&listener(Address::Unix("a/b".into()), false));
+        let url = local_url(&listener(ListenAddress::Unix("a/b".into()), false));
         assert_eq!(url, format!("unix://{}/a/b", here.display()));
     }
 
@@ -103,8 +108,8 @@ mod tests {
     fn port_in_use_has_the_go_message() {
         let taken = std::net::TcpListener::bind("127.0.0.1:0").unwrap();
         let address = taken.local_addr().unwrap();
-        let error =
-            bind(&mut listener(Address::Tcp(address), false), false, Mode::Native).unwrap_err();
+        let error = bind(&mut listener(ListenAddress::Tcp(address), false), false, Mode::Native)
+            .unwrap_err();
         assert_eq!(
             error.to_string(),
             format!("listen tcp {address}: bind: address already in use")

@@ -8,18 +8,19 @@ use std::sync::Arc;
 
 use super::error::Error;
 use super::seed::root_password_in;
-use super::settings::{Settings, TlsSettings};
+use super::settings::{ServeSettings, TlsSettings};
 use super::temporary_dir::DATA_DIR;
 use super::{data_dir, sockets};
 use crate::cmd::{Mode, Progress};
 use crate::deployment::server_config::image::bitnami::ROOT_PASSWORD;
-use crate::format::input::Input;
+use crate::format::input::UnpackedInput;
 use crate::server::{
-    self, Data, Launch, Node, OwnedDirectory, Running, ServerBuilder, Socket, TlsListener,
+    self, BoundSocket, DataOptions, OwnedDirectory, ServerBuilder, ServerLaunch, ServerNode,
+    TlsListener, WriteThreads,
 };
 
 /// Moves the data directory into `root`, and creates it there.
-pub(super) fn create_temporary(settings: &mut Settings, root: &Path) -> Result<(), Error> {
+pub(super) fn create_temporary(settings: &mut ServeSettings, root: &Path) -> Result<(), Error> {
     settings.options.data_dir = root.join(DATA_DIR);
     DirBuilder::new().mode(0o700).create(&settings.options.data_dir).map_err(Error::TempDir)
 }
@@ -28,11 +29,11 @@ pub(super) fn create_temporary(settings: &mut Settings, root: &Path) -> Result<(
 ///
 /// For a store without a seed, `find_password` gives that result, or rejects the store.
 pub(super) fn create_and_close(
-    settings: &mut Settings,
+    settings: &mut ServeSettings,
     root_password: Option<&str>,
     root: &Path,
     mode: Mode,
-    find_password: impl FnOnce(&Node) -> Result<Option<String>, String>,
+    find_password: impl FnOnce(&ServerNode) -> Result<Option<String>, String>,
 ) -> Result<Option<String>, Error> {
     create_temporary(settings, root)?;
     let seeded = seed(settings, None, mode)?;
@@ -49,7 +50,7 @@ pub(super) fn create_and_close(
 
 /// Reads the certificates. Generated ones are below `root`.
 pub(super) fn load_tls(
-    settings: &Settings,
+    settings: &ServeSettings,
     root: &Path,
     mode: Mode,
 ) -> Result<Option<TlsListener>, Error> {
@@ -60,7 +61,7 @@ pub(super) fn load_tls(
 
 /// Applies `--seed` and `--auto-auth`. Returns root's password, if it is known.
 pub(super) fn seed(
-    settings: &Settings,
+    settings: &ServeSettings,
     guard: Option<&Arc<OwnedDirectory>>,
     mode: Mode,
 ) -> Result<Option<String>, Error> {
@@ -84,14 +85,14 @@ pub(super) fn seed(
 
 /// Opens the data.
 pub(super) fn prepare(
-    settings: &Settings,
+    settings: &ServeSettings,
     root_password: Option<&str>,
-    sockets: Vec<Socket>,
+    sockets: Vec<BoundSocket>,
     tls: Option<&TlsListener>,
     root: &Path,
     guard: Option<&Arc<OwnedDirectory>>,
     mode: Mode,
-) -> Result<Launch, Error> {
+) -> Result<ServerLaunch, Error> {
     let input = settings.backup.as_ref().map(|backup| backup.unpack(root, mode)).transpose()?;
     let data_dir = &settings.options.data_dir;
     let (data, node, running) = open(settings, input.as_ref(), guard, mode).map_err(|error| {
@@ -120,15 +121,15 @@ pub(super) fn prepare(
         gateway: settings.gateway,
         ..ServerBuilder::default()
     };
-    Ok(Launch { builder, data, node, running, test_controls: settings.test_controls })
+    Ok(ServerLaunch { builder, data, node, running, test_controls: settings.test_controls })
 }
 
 /// Returns the password with which root can log in to a store from an earlier start.
 ///
 /// `seeded` is the result of [`seed`]. Fails if `--auto-auth` cannot give the login that it promises.
 pub(super) fn stored_login(
-    settings: &Settings,
-    node: &Node,
+    settings: &ServeSettings,
+    node: &ServerNode,
     seeded: Option<String>,
     is_for_command: bool,
     mode: Mode,
@@ -153,7 +154,7 @@ pub(super) fn stored_login(
     Ok(None)
 }
 
-fn protect(node: &Node, password: &str) -> Result<(), Error> {
+fn protect(node: &ServerNode, password: &str) -> Result<(), Error> {
     if !server::require_root_password(node, password).map_err(Error::RootPassword)? {
         tracing::warn!(
             hint = "to change root's password, log in with the stored one",
@@ -164,11 +165,11 @@ fn protect(node: &Node, password: &str) -> Result<(), Error> {
 }
 
 fn open(
-    settings: &Settings,
-    backup: Option<&Input>,
+    settings: &ServeSettings,
+    backup: Option<&UnpackedInput>,
     guard: Option<&Arc<OwnedDirectory>>,
     mode: Mode,
-) -> Result<(Data, Node, Running), Error> {
+) -> Result<(DataOptions, ServerNode, WriteThreads), Error> {
     let _progress = Progress::start(mode, "loading the database");
     let mut options = settings.options.clone();
     let data = match settings.backup.as_ref().zip(backup) {
@@ -177,13 +178,13 @@ fn open(
                 options.fit_quota_to(input.path());
             }
             let mut data =
-                Data::from_backup(input, server::on_disk(false, settings.mlock), options)?;
+                DataOptions::from_backup(input, server::on_disk(false, settings.mlock), options)?;
             data.options.is_copy = !settings.outlives_process;
             data
         }
         None => {
             let storage = server::on_disk(settings.fsync, settings.mlock);
-            Data { storage: server::guarded(storage, guard), options }
+            DataOptions { storage: server::guarded(storage, guard), options }
         }
     };
     if settings.test_controls {

@@ -4,13 +4,13 @@ use std::path::{Path, PathBuf};
 
 use super::data_dir::{entries, has_store};
 use super::load::own_image;
-use crate::base::os::procfs::{self, Mount};
+use crate::base::os::procfs::{self, MountEntry};
 use crate::base::text::shell::quote_path;
-use crate::deployment::server_config::Values;
-use crate::deployment::server_config::ignored::{Harm, Ignored};
+use crate::deployment::server_config::FlagValues;
+use crate::deployment::server_config::ignored::{IgnoredHarm, IgnoredSetting};
 use crate::deployment::server_config::image::{OwnImage, bitnami};
 use crate::format::data_dir::layout;
-use crate::server::Options;
+use crate::server::ServerOptions;
 
 /// The paths at which etcd's images, its manual and common Compose files mount a data volume.
 const USUAL_PATHS: [&str; 14] = [
@@ -46,7 +46,7 @@ impl Volumes {
         Self::select(procfs::mounts("self"), has_marker, is_drop_in)
     }
 
-    fn select(mounts: Vec<Mount>, has_marker: bool, counts_anonymous: bool) -> Self {
+    fn select(mounts: Vec<MountEntry>, has_marker: bool, counts_anonymous: bool) -> Self {
         let mut volumes = Self { is_container: has_marker, ..Self::default() };
         for mount in mounts {
             if mount.point == Path::new("/") {
@@ -70,9 +70,9 @@ impl Volumes {
     /// With `may_be_another_store`, a store beside the data directory is no reason to refuse.
     pub(super) fn unused(
         &self,
-        options: &Options,
+        options: &ServerOptions,
         may_be_another_store: bool,
-        values: &mut Values,
+        values: &mut FlagValues,
     ) {
         let data_dir = resolve(&options.data_dir);
         let wal_dir = options.wal_dir.as_deref().map(resolve);
@@ -107,7 +107,7 @@ impl Volumes {
                 quote_path(&path)
             );
             if is_certain {
-                values.ignored.push(Ignored { text, harm: Harm::NewStore });
+                values.ignored.push(IgnoredSetting { text, harm: IgnoredHarm::NewStore });
             } else {
                 values.warn(text);
             }
@@ -160,8 +160,12 @@ mod tests {
         );
         let points = |root: &str, has_marker| {
             let table = format!("1 0 0:9 / / rw - {root} rw\n{mounts}");
-            Volumes::select(table.lines().filter_map(Mount::parse).collect(), has_marker, false)
-                .mount_points
+            Volumes::select(
+                table.lines().filter_map(MountEntry::parse).collect(),
+                has_marker,
+                false,
+            )
+            .mount_points
         };
         let expected = ["/named", "/bind mount"].map(PathBuf::from);
         assert_eq!(points("overlay overlay", false), expected);

@@ -4,13 +4,13 @@ use std::ffi::OsString;
 use std::io::Write;
 use std::path::PathBuf;
 
-use super::{Context, Exit, Mode};
+use super::{Exit, Mode, UtlContext};
 use crate::base::diagnostic::Diagnostic;
 use crate::base::text::shell::quote_path;
 use crate::cmd::utl::cli::reader_timeout;
 use crate::cmd::{Error, formats};
 use crate::doctor::data::V2Content;
-use crate::format::input::Subject;
+use crate::format::input::InputSubject;
 
 /// Check a data directory before an upgrade
 #[derive(Debug, clap::Args)]
@@ -48,10 +48,10 @@ struct V2storeArgs {
     args: Vec<OsString>,
 }
 
-pub(super) fn run(args: &CheckArgs, context: &mut Context) -> Result<Exit, Error> {
+pub(super) fn run(args: &CheckArgs, context: &mut UtlContext) -> Result<Exit, Error> {
     let Command::V2store(args) = &args.command;
     let wal_dir = args.wal_dir.as_deref().filter(|path| !path.as_os_str().is_empty());
-    let input = context.reader.input(&args.data_dir, wal_dir, Subject::RaftFiles)?;
+    let input = context.reader.input(&args.data_dir, wal_dir, InputSubject::RaftFiles)?;
     let content = V2Content::read(input.files(&context.reader.opening))?;
     // Upgrade scripts match on etcdutl's messages.
     let found = match (content.in_store, content.in_wal) {

@@ -6,7 +6,7 @@ use super::{analysis, defrag, get, hashkv, members, migrate, recovery, snap, sna
 use crate::base::go::flags::GoDuration;
 use crate::cmd::formats;
 use crate::cmd::input::InputArgs;
-use crate::cmd::parser::{self, Style, Tree};
+use crate::cmd::parser::{self, CommandTree, Style};
 
 use clap::Arg;
 
@@ -29,7 +29,7 @@ pub(crate) struct Utl {
     pub(super) command: Command,
 }
 
-impl Tree for Utl {}
+impl CommandTree for Utl {}
 
 /// The flags that every command takes.
 #[derive(Debug, clap::Args)]

@@ -4,19 +4,19 @@ use std::fmt::Display;
 use std::path::Path;
 use std::time::Duration;
 
-use crate::cmd::offline::Reader;
+use crate::cmd::offline::InputReader;
 use crate::cmd::output::{Encoding, OutputOptions, Show};
 use crate::cmd::parser;
 use crate::cmd::{Error, Mode, Output, formats};
 use crate::format::data_dir::DataDir;
 use crate::inspect;
 
-pub(super) struct Context {
+pub(super) struct UtlContext {
     pub(super) mode: Mode,
-    /// Commands read this through [`Context::output`], which checks it.
+    /// Commands read this through [`UtlContext::output`], which checks it.
     pub(super) write_out: String,
     pub(super) inherited: parser::Inherited,
-    pub(super) reader: Reader,
+    pub(super) reader: InputReader,
     /// How long a command that writes waits for the database lock. Zero waits forever.
     pub(super) wait: Duration,
     /// The flags that appeared on the command line.
@@ -24,13 +24,13 @@ pub(super) struct Context {
     pub(super) out: Output,
 }
 
-impl AsRef<Reader> for Context {
-    fn as_ref(&self) -> &Reader {
+impl AsRef<InputReader> for UtlContext {
+    fn as_ref(&self) -> &InputReader {
         &self.reader
     }
 }
 
-impl Context {
+impl UtlContext {
     /// Returns the data directory that a command will modify.
     pub(super) fn data_dir(&self, path: &Path) -> Result<DataDir, Error> {
         match self.mode {

@@ -9,14 +9,14 @@ use serde_json::json;
 
 use super::super::output::humanize;
 use super::etcd_log::log;
-use super::{Context, Mode};
+use super::{Mode, UtlContext};
 use crate::base::go::flags::GoDuration;
 use crate::cmd::input::{Opened, WalChoice};
 use crate::cmd::offline::defrag_error;
 use crate::cmd::parser::NATIVE_ONLY;
 use crate::cmd::{Error, formats};
 use crate::maintain::{self, Defragmented, OnDisk, Storage};
-use crate::recovery::source::{Accept, Checks, Usage};
+use crate::recovery::source::{AcceptedLosses, Checks, InputUsage};
 
 /// Shrink the database of a stopped member by removing free pages
 #[derive(Debug, clap::Args)]
@@ -36,16 +36,16 @@ pub(super) struct DefragArgs {
     args: Vec<OsString>,
 }
 
-pub(super) fn run(args: &DefragArgs, context: &mut Context) -> Result<(), Error> {
+pub(super) fn run(args: &DefragArgs, context: &mut UtlContext) -> Result<(), Error> {
     let storage: Arc<dyn Storage> =
         Arc::new(OnDisk { no_mmap: context.reader.opening.no_mmap, ..OnDisk::default() });
     let directory = PathBuf::from(&args.data_dir);
     let data_dir = context.data_dir(&directory)?;
     if context.mode == Mode::Native {
-        let accept = if args.force { Accept::Everything } else { Accept::Nothing };
+        let accept = if args.force { AcceptedLosses::Everything } else { AcceptedLosses::Nothing };
         context.reader.opening.timeout = Some(context.wait);
         let input = Opened::plain(&directory, WalChoice::Configured, context.mode);
-        input.check(Checks { accept, ..Checks::new(Usage::Defragment) }, &context.reader)?;
+        input.check(Checks { accept, ..Checks::new(InputUsage::Defragment) }, &context.reader)?;
     }
     let started = Instant::now();
     let Defragmented { before: old, after: new } =

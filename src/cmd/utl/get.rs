@@ -6,7 +6,7 @@ use std::ffi::OsString;
 use std::io::Write;
 use std::path::{Path, PathBuf};
 
-use super::Context;
+use super::UtlContext;
 use super::analysis::explain_order;
 use crate::cmd::analysis::{ChecksumArgs, KubernetesArgs, get_hints};
 use crate::cmd::offline::{CheckArgs, KeyInput};
@@ -17,7 +17,7 @@ use crate::cmd::{Error, formats};
 use crate::format::input::is_backup;
 use crate::inspect::restored::member_around;
 use crate::inspect::{self, GetRequest, Keys};
-use crate::keys::analysis::Selector;
+use crate::keys::analysis::KeySelector;
 use crate::keys::key_file::seed::Verify;
 use crate::pb::errors;
 use crate::pb::etcdserverpb::ResponseHeader;
@@ -66,7 +66,7 @@ pub(super) struct GetArgs {
     args: Vec<OsString>,
 }
 
-pub(super) fn run(args: &GetArgs, context: &mut Context) -> Result<(), Error> {
+pub(super) fn run(args: &GetArgs, context: &mut UtlContext) -> Result<(), Error> {
     expect_one_input(args)?;
     if let [start, end, _] = &args.args[..] {
         reject_file_as_range_end(start, end, std::path::Path::is_file)
@@ -92,13 +92,13 @@ fn expect_one_input(args: &GetArgs) -> Result<(), Error> {
     ))
 }
 
-fn selector(args: &GetArgs) -> Result<Option<Selector>, Error> {
+fn selector(args: &GetArgs) -> Result<Option<KeySelector>, Error> {
     let keys = args.args.split_last().map_or(&[][..], |(_, keys)| keys);
     args.keys.selector(keys, args.range.prefix, args.range.from_key)
 }
 
 /// Prints the keys, and returns whether any was found.
-fn read(args: &GetArgs, context: &mut Context) -> Result<bool, Error> {
+fn read(args: &GetArgs, context: &mut UtlContext) -> Result<bool, Error> {
     let printer = Printer::new(args, selector(args)?, context)?;
     let (request, file) = request(args)?;
     let verify = args.checksum.verify(Verify::IfHeader);

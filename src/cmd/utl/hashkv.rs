@@ -7,7 +7,7 @@ use std::io::{self, Write};
 
 use super::super::Progress;
 use super::super::output::{OutputOptions, Show, ShowError, json, table};
-use super::Context;
+use super::UtlContext;
 use crate::cmd::utl::cli::reader_timeout;
 use crate::cmd::{Error, formats};
 use crate::inspect::{self, HashKvReport};
@@ -34,7 +34,7 @@ pub(super) struct HashkvArgs {
     args: Vec<OsString>,
 }
 
-pub(super) fn run(args: &HashkvArgs, context: &mut Context) -> Result<(), Error> {
+pub(super) fn run(args: &HashkvArgs, context: &mut UtlContext) -> Result<(), Error> {
     let output = context.output()?;
     let file = args.args.first().expect("the line has exactly one argument");
     let path = context.reader.database(file)?;

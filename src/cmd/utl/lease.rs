@@ -7,15 +7,15 @@ use std::io::{self, Write};
 use base64::prelude::{BASE64_STANDARD, Engine as _};
 use serde_json::{Value, json};
 
-use super::Context;
+use super::UtlContext;
 use super::cli::reader_timeout;
 use crate::cmd::analysis::SummaryFormat;
 use crate::cmd::offline::CheckArgs;
 use crate::cmd::output::fields::lease_hex;
-use crate::cmd::output::{Format, printable_bytes, table};
+use crate::cmd::output::{OutputFormat, printable_bytes, table};
 use crate::cmd::parser::NATIVE_ONLY;
 use crate::cmd::{Error, Progress, formats};
-use crate::inspect::analysis::{Rows, StoredLease, leases};
+use crate::inspect::analysis::{StoredLease, StoredRevisions, leases};
 
 /// List the leases in a snapshot or data directory
 #[derive(Debug, clap::Args)]
@@ -52,7 +52,7 @@ struct ListArgs {
     args: Vec<OsString>,
 }
 
-pub(super) fn run(args: &LeaseArgs, context: &mut Context) -> Result<(), Error> {
+pub(super) fn run(args: &LeaseArgs, context: &mut UtlContext) -> Result<(), Error> {
     let Command::List(args) = &args.command;
     let [input] = &args.args[..] else {
         return Err(Error::usage("lease list takes one snapshot, database or data directory"));
@@ -61,11 +61,13 @@ pub(super) fn run(args: &LeaseArgs, context: &mut Context) -> Result<(), Error> 
     let input = context.reader.source(input, args.wal_dir.as_deref())?;
     let found = input.read(args.checks, context, |database, context| {
         let progress = Progress::start(context.mode, "scanning");
-        Ok(leases(&Rows::open(database)?, args.keys, &|done, total| progress.update(done, total))?)
+        Ok(leases(&StoredRevisions::open(database)?, args.keys, &|done, total| {
+            progress.update(done, total)
+        })?)
     })?;
     let out = &mut context.out;
     let mut objects = found.iter().map(|(id, lease)| to_json(*id, lease, args.keys));
-    if format == Format::Ndjson {
+    if format == OutputFormat::Ndjson {
         return Ok(objects.try_for_each(|object| writeln!(out, "{object}"))?);
     }
     let all = json!({"leases": Vec::from_iter(objects)});

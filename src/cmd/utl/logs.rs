@@ -11,13 +11,13 @@ use std::io::{self, IsTerminal};
 use std::path::PathBuf;
 
 use super::cli::unused_timeout;
-use super::{Context, Exit};
+use super::{Exit, UtlContext};
 use crate::base::text::duration;
 use crate::cmd::output::fit::terminal_width;
-use crate::cmd::output::{Format, Report};
+use crate::cmd::output::{OutputFormat, StructuredReport};
 use crate::cmd::workload::{CONTAINER_HINT, WorkloadArgs, read_cluster_logs};
 use crate::cmd::{Error, Progress, formats, period};
-use crate::deployment::server_log::{self, LogReader, Options, Time};
+use crate::deployment::server_log::{self, LogReader, LogTimeRange, Time};
 use crate::format::input::is_backup;
 
 /// Explain the logs of etcd servers
@@ -68,7 +68,7 @@ fn parse_time(text: &str) -> Result<Time, String> {
     Time::parse(text).or_else(|| Time::from_seconds(age().ok()?.seconds())).ok_or(expected.into())
 }
 
-pub(super) fn run(args: &LogsArgs, context: &mut Context) -> Result<Exit, Error> {
+pub(super) fn run(args: &LogsArgs, context: &mut UtlContext) -> Result<Exit, Error> {
     explain_logs(args, context).map_err(|error| {
         // `ekutl log` abbreviates this command, but someone who knows git means the history.
         if args.args.iter().any(|path| is_backup(path)) {
@@ -78,7 +78,7 @@ pub(super) fn run(args: &LogsArgs, context: &mut Context) -> Result<Exit, Error>
     })
 }
 
-fn explain_logs(args: &LogsArgs, context: &mut Context) -> Result<Exit, Error> {
+fn explain_logs(args: &LogsArgs, context: &mut UtlContext) -> Result<Exit, Error> {
     let output = context.output()?;
     let format = output.format;
     if args.since.zip(args.until).is_some_and(|(since, until)| since > until) {
@@ -98,7 +98,7 @@ fn explain_logs(args: &LogsArgs, context: &mut Context) -> Result<Exit, Error> {
     }
     // The report prints whole seconds, and a time that is copied from it must include its row.
     let until = args.until.map(Time::end_of_whole_second);
-    let options = Options { since: args.since, until, now: Time::now() };
+    let options = LogTimeRange { since: args.since, until, now: Time::now() };
     let mut reader = LogReader::new(options);
     reader.unpack_archives(context.reader.options.clone());
     if args.requests {
@@ -120,7 +120,7 @@ fn explain_logs(args: &LogsArgs, context: &mut Context) -> Result<Exit, Error> {
     }
     let report = reader.finish()?;
     drop(progress);
-    if format != Format::Simple {
+    if format != OutputFormat::Simple {
         output.write_document(&mut context.out, |out| output.serialize(&report, out))?;
     } else {
         let width = context.out.is_terminal().then(|| terminal_width().unwrap_or(80));
@@ -129,7 +129,7 @@ fn explain_logs(args: &LogsArgs, context: &mut Context) -> Result<Exit, Error> {
     Ok(Exit::Success)
 }
 
-impl Report for server_log::Report {
+impl StructuredReport for server_log::ServerLogReport {
     const MAPS: &[&str] = &["harmless", "settings", "values"];
 }
 

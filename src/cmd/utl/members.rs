@@ -5,12 +5,12 @@ use std::io::{self, Write};
 use std::path::PathBuf;
 
 use super::super::output::{OutputOptions, Show, ShowError, escape_controls, json, table};
-use super::{Context, Exit};
+use super::{Exit, UtlContext};
 use crate::cmd::input::warn_about_lost_meta;
 use crate::cmd::output::write_note;
 use crate::cmd::utl::cli::reader_timeout;
 use crate::cmd::{Error, formats};
-use crate::format::input::Subject;
+use crate::format::input::InputSubject;
 use crate::inspect::logs::Metadata;
 use crate::inspect::{self, MemberFacts, MembersReport, Membership};
 
@@ -35,12 +35,12 @@ pub(super) struct MembersArgs {
     args: Vec<OsString>,
 }
 
-pub(super) fn run(args: &MembersArgs, context: &mut Context) -> Result<Exit, Error> {
+pub(super) fn run(args: &MembersArgs, context: &mut UtlContext) -> Result<Exit, Error> {
     let [input] = &args.args[..] else {
         return Err(Error::usage("members takes one data directory or snapshot"));
     };
     let output = context.output()?;
-    let input = context.reader.input(input, args.wal_dir.as_deref(), Subject::Buckets)?;
+    let input = context.reader.input(input, args.wal_dir.as_deref(), InputSubject::Buckets)?;
     warn_about_lost_meta(&input);
     let path = input.path();
     let report = if path.is_file() {
@@ -67,7 +67,7 @@ pub(super) fn run(args: &MembersArgs, context: &mut Context) -> Result<Exit, Err
 }
 
 /// Replaces the temporary paths of an unpacked input with its name.
-fn with_names(mut report: MembersReport, context: &Context) -> MembersReport {
+fn with_names(mut report: MembersReport, context: &UtlContext) -> MembersReport {
     for source in [&mut report.database, &mut report.snap, &mut report.log] {
         match source {
             Ok(membership) => membership.file = context.reader.name_of(&membership.file),
@@ -201,7 +201,7 @@ impl Show for FileMembers<'_> {
     }
 }
 
-fn membership(source: &Membership, object: &mut json::Object<'_>) -> io::Result<()> {
+fn membership(source: &Membership, object: &mut json::JsonObject<'_>) -> io::Result<()> {
     object.always_text("file", &source.file.display().to_string())?;
     object.value("index", source.index)?;
     object.objects("members", &source.members, |object, (id, facts)| {

@@ -11,7 +11,7 @@ use std::sync::Arc;
 use serde_json::{Value, json};
 
 use super::etcd_log::log;
-use super::{Context, Mode};
+use super::{Mode, UtlContext};
 use crate::base::go::flags::{int, quoted};
 use crate::cmd::input::{Opened, WalChoice};
 use crate::cmd::parser;
@@ -50,7 +50,7 @@ pub(super) struct MigrateArgs {
     args: Vec<OsString>,
 }
 
-pub(super) fn run(args: &MigrateArgs, context: &mut Context) -> Result<(), Error> {
+pub(super) fn run(args: &MigrateArgs, context: &mut UtlContext) -> Result<(), Error> {
     let target = target(args.target_version.as_bytes())?;
     let storage: Arc<dyn Storage> =
         Arc::new(OnDisk { no_mmap: context.reader.opening.no_mmap, ..OnDisk::default() });
@@ -124,7 +124,7 @@ fn log_as_etcdutl(Plan { target, steps, obstacles, .. }: &Plan) {
     }
 }
 
-fn show(plan: &Plan, args: &MigrateArgs, context: &mut Context) -> Result<(), Error> {
+fn show(plan: &Plan, args: &MigrateArgs, context: &mut UtlContext) -> Result<(), Error> {
     let out = &mut context.out;
     writeln!(out, "storage version {}", plan.current)?;
     if plan.steps.is_empty() && plan.obstacles.is_empty() {

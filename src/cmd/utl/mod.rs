@@ -28,4 +28,4 @@ pub(super) use cli::{STYLE, Utl};
 pub use run::main;
 
 use super::{Exit, Mode};
-use context::Context;
+use context::UtlContext;

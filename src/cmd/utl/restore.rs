@@ -24,7 +24,7 @@ use std::time::Duration;
 
 use clap::ValueHint::{DirPath, FilePath};
 
-use super::{Context, Mode};
+use super::{Mode, UtlContext};
 use crate::base::text::shell::quote_path;
 use crate::cmd::parser::NATIVE_ONLY;
 use crate::cmd::{Error, Progress};
@@ -33,8 +33,8 @@ use crate::maintain::{
     ClusterError, InitialCluster, PeerUrl, Release, Resolver, Restore, RestoreError, RestoreSource,
     SEGMENT_BYTES,
 };
-use crate::recovery::preflight::{NewTarget, Request, TargetError};
-use job::Job;
+use crate::recovery::preflight::{NewTarget, RestoreRequest, TargetError};
+use job::RestoreJob;
 use node_wal::NodeWal;
 use owner::NewFiles;
 use report::RestoreReport;
@@ -141,11 +141,11 @@ const SINGLE_MEMBER_FLAGS: &[&str] = &[
     "config",
 ];
 
-fn is_given(flag: &str, context: &Context) -> bool {
+fn is_given(flag: &str, context: &UtlContext) -> bool {
     context.given.iter().any(|given| given.name == flag)
 }
 
-pub(super) fn run(args: &RestoreArgs, context: &mut Context) -> Result<(), Error> {
+pub(super) fn run(args: &RestoreArgs, context: &mut UtlContext) -> Result<(), Error> {
     // etcdutl ignores the output format here.
     if context.mode == Mode::Compat {
         return restore(args, context).map(drop);
@@ -159,7 +159,7 @@ pub(super) fn run(args: &RestoreArgs, context: &mut Context) -> Result<(), Error
     context.show(&output, &report)
 }
 
-fn restore(args: &RestoreArgs, context: &Context) -> Result<RestoreReport, Error> {
+fn restore(args: &RestoreArgs, context: &UtlContext) -> Result<RestoreReport, Error> {
     let [file] = &args.args[..] else {
         return Err(Error::usage("snapshot restore requires exactly one argument"));
     };
@@ -195,7 +195,7 @@ fn parse_cluster(
     name: &str,
     urls: &str,
     list: &str,
-    context: &Context,
+    context: &UtlContext,
 ) -> Result<InitialCluster, Error> {
     let advertised = PeerUrl::parse_all(urls.split(','))
         .map_err(flag_error("--initial-advertise-peer-urls", urls))?;
@@ -209,7 +209,7 @@ fn parse_cluster(
     Ok(cluster)
 }
 
-fn check_flags(args: &RestoreArgs, context: &Context) -> Result<(), Error> {
+fn check_flags(args: &RestoreArgs, context: &UtlContext) -> Result<(), Error> {
     if (args.bump_revision > 0) != args.mark_compacted {
         let text = if args.mark_compacted {
             "--mark-compacted requires a --bump-revision above 0"
@@ -252,7 +252,7 @@ fn flag_error(flag: &str, value: &str) -> impl Fn(ClusterError) -> Error {
 fn restore_cluster(
     args: &RestoreArgs,
     file: &Path,
-    context: &Context,
+    context: &UtlContext,
 ) -> Result<RestoreReport, Error> {
     let wrong = flag_error("--member", &args.member);
     let cluster = InitialCluster::parse(&args.member).map_err(&wrong)?;
@@ -304,7 +304,7 @@ fn restore_members(
     args: &RestoreArgs,
     input: &Path,
     plans: Vec<Restore<'_>>,
-    context: &Context,
+    context: &UtlContext,
 ) -> Result<RestoreReport, Error> {
     let check = match context.mode {
         Mode::Native => NewTarget::check,
@@ -320,13 +320,18 @@ fn restore_members(
     })?;
     let first = targets.first().expect("a cluster has a member").plan();
     let wal_dir = args.source_wal_dir.as_deref();
-    let mut job = Job::open(input, wal_dir, first.cluster, first.name, args, context)?;
+    let mut job = RestoreJob::open(input, wal_dir, first.cluster, first.name, args, context)?;
     let decision = job.decide(None)?;
     let mut report = RestoreReport::new(&job, &decision);
     for target in &targets {
         let Restore { name, data_dir, wal_dir, .. } = *target.plan();
         if args.dry_run {
-            report.add(name, data_dir, Request { name, ..job.request }.predict(&decision)?, &job);
+            report.add(
+                name,
+                data_dir,
+                RestoreRequest { name, ..job.request }.predict(&decision)?,
+                &job,
+            );
             continue;
         }
         let new_files = NewFiles::of(data_dir, wal_dir, context.mode);

@@ -7,11 +7,11 @@ use std::process::ExitCode;
 
 use super::cli::{Command, GLOBAL_VALUE_FLAGS, STYLE, Utl};
 use super::{
-    Context, analysis, defrag, get, hashkv, members, migrate, recovery, snap, snapshot, verify,
+    UtlContext, analysis, defrag, get, hashkv, members, migrate, recovery, snap, snapshot, verify,
 };
 use crate::base::release::{API_VERSION, NEWEST};
 use crate::cmd::exit::print_message;
-use crate::cmd::offline::{Reader, input_flags};
+use crate::cmd::offline::{InputReader, input_flags};
 use crate::cmd::output::{color, escape_controls, stderr, write_stderr};
 use crate::cmd::parser;
 use crate::cmd::{Error, ErrorKind, Exit, Mode, Output, completion, dump_db};
@@ -56,13 +56,13 @@ fn run(arguments: &[OsString], mode: Mode) -> Exit {
     };
     let write_out = globals.write_out.to_string_lossy().into_owned();
     let wait = globals.timeout.wait();
-    let mut reader = Reader::new(mode, opening, globals.input.options());
+    let mut reader = InputReader::new(mode, opening, globals.input.options());
     let is_forced =
         line.given.iter().any(|it| it.name == "force" && it.parse::<bool>() == Ok(true));
     let is_rescue = matches!(&command, Command::Recovery(command) if command.is_rescue());
     reader.options.accepts_unknown = is_forced || is_rescue;
     reader.input_flags = Some(input_flags(&line.given));
-    let mut context = Context {
+    let mut context = UtlContext {
         mode,
         write_out,
         inherited: line.inherited,
@@ -178,7 +178,7 @@ fn expand_snap(arguments: &[OsString], mode: Mode) -> Vec<OsString> {
     expanded
 }
 
-fn version(context: &mut Context) -> io::Result<()> {
+fn version(context: &mut UtlContext) -> io::Result<()> {
     let (name, version) = match context.mode {
         Mode::Compat => (STYLE.name, NEWEST),
         Mode::Native => (STYLE.our_name, env!("CARGO_PKG_VERSION")),

@@ -6,12 +6,12 @@ use std::path::{Path, PathBuf};
 
 use serde_json::{Value, json};
 
-use super::{Context, Exit};
+use super::{Exit, UtlContext};
 use crate::cmd::output::{Encoding, OutputOptions, Show, escape_controls, humanize, table};
 use crate::cmd::utl::cli::reader_timeout;
 use crate::cmd::{Error, formats};
 use crate::format::data_dir::Kind as PathKind;
-use crate::format::input::Subject;
+use crate::format::input::InputSubject;
 use crate::inspect::snap::{FileStatus, Member, Node, SnapFile, SnapListing, SnapReport};
 use crate::inspect::{self, OpenError};
 
@@ -38,12 +38,12 @@ pub(super) struct SnapArgs {
     args: Vec<OsString>,
 }
 
-pub(super) fn run(args: &SnapArgs, context: &mut Context) -> Result<Exit, Error> {
+pub(super) fn run(args: &SnapArgs, context: &mut UtlContext) -> Result<Exit, Error> {
     let [input] = &args.args[..] else {
         return Err(Error::usage("snap takes one .snap file or directory"));
     };
     let output = context.output()?;
-    let input = context.reader.input(input, args.wal_dir.as_deref(), Subject::RaftFiles)?;
+    let input = context.reader.input(input, args.wal_dir.as_deref(), InputSubject::RaftFiles)?;
     let path = input.path();
     let errors: Vec<String> = if path.is_dir() {
         if args.data {
@@ -77,7 +77,7 @@ fn damaged(error: impl std::fmt::Display) -> Error {
 }
 
 /// Backups are often named `*.snap` too, so say what the file is.
-fn reject_other_files(path: &Path, context: &Context) -> Result<(), Error> {
+fn reject_other_files(path: &Path, context: &UtlContext) -> Result<(), Error> {
     let open = || inspect::with_database(path, &context.reader.opening, |_| Ok::<_, OpenError>(()));
     let (kind, command) = if matches!(PathKind::of(path)?, PathKind::Segment(_)) {
         ("a WAL segment", "ek-dump-logs")

@@ -11,7 +11,7 @@ use std::time::Duration;
 use super::super::Progress;
 use super::super::output::{OutputOptions, Show, ShowError, humanize, json, table};
 use super::verify::{self, VerifyArgs};
-use super::{Context, Mode, restore};
+use super::{Mode, UtlContext, restore};
 use crate::base::os::parallel;
 use crate::cmd::parser::{NATIVE_ONLY, timeout_help};
 use crate::cmd::utl::cli::reader_timeout;
@@ -76,7 +76,7 @@ struct StatusArgs {
     args: Vec<OsString>,
 }
 
-pub(super) fn run(command: &Snapshot, context: &mut Context) -> Result<Exit, Error> {
+pub(super) fn run(command: &Snapshot, context: &mut UtlContext) -> Result<Exit, Error> {
     match &command.command {
         Command::Restore(args) => restore::run(args, context).map(|()| Exit::Success),
         Command::Status(args) => status(args, context),
@@ -85,7 +85,7 @@ pub(super) fn run(command: &Snapshot, context: &mut Context) -> Result<Exit, Err
     }
 }
 
-fn status(args: &StatusArgs, context: &mut Context) -> Result<Exit, Error> {
+fn status(args: &StatusArgs, context: &mut UtlContext) -> Result<Exit, Error> {
     let [file] = &args.args[..] else {
         return Err(Error::usage("snapshot status requires exactly one argument"));
     };

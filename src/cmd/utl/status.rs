@@ -4,16 +4,16 @@ use std::ffi::OsString;
 use std::io::{self, Write};
 use std::path::PathBuf;
 
-use super::Context;
+use super::UtlContext;
 use super::cli::reader_timeout;
 use crate::base::text::count;
 use crate::cmd::analysis::SummaryFormat;
 use crate::cmd::output::{Color, humanize, single_line};
 use crate::cmd::{Error, Exit, Progress, formats};
-use crate::format::input::Subject;
+use crate::format::input::InputSubject;
 use crate::inspect::logs;
-use crate::recovery::overview::{Content, FileSpan, InputKind, Overview};
-use crate::recovery::{self, Input, source};
+use crate::recovery::overview::{ContentFigures, FileSpan, InputKind, InputOverview};
+use crate::recovery::{self, RecoveryInput, source};
 use crate::store::ReplayEnd;
 
 /// Summarize a data directory, snapshot or archive
@@ -40,17 +40,17 @@ pub(super) struct StatusArgs {
 struct Report {
     path: String,
     #[serde(flatten)]
-    overview: Overview,
+    overview: InputOverview,
 }
 
-pub(super) fn run(args: &StatusArgs, context: &mut Context) -> Result<Exit, Error> {
+pub(super) fn run(args: &StatusArgs, context: &mut UtlContext) -> Result<Exit, Error> {
     let [argument] = &args.args[..] else {
         return Err(Error::usage("status takes one data directory, snapshot or archive")
             .hint("for a running cluster, use `ekctl status`"));
     };
     let format = SummaryFormat::of(context.output()?.format);
     // An invalid meta page is one of the report's problems, so it gets no warning.
-    let input = context.reader.input(argument, args.wal_dir.as_deref(), Subject::Keys)?;
+    let input = context.reader.input(argument, args.wal_dir.as_deref(), InputSubject::Keys)?;
     context.reader.check_kind(&input)?;
     if input.wal_dir().is_some() && !input.path().is_dir() {
         return Err(Error::usage("--wal-dir is for a data directory, and the input is a file"));
@@ -62,7 +62,7 @@ pub(super) fn run(args: &StatusArgs, context: &mut Context) -> Result<Exit, Erro
     Ok(if report.overview.problems.is_empty() { Exit::Success } else { Exit::Error })
 }
 
-fn read(input: Input<'_>, context: &Context) -> Result<Overview, Error> {
+fn read(input: RecoveryInput<'_>, context: &UtlContext) -> Result<InputOverview, Error> {
     let progress = Progress::start(context.mode, "reading");
     let replay = || {
         let replayed = source::replay(input, ReplayEnd::Committed);
@@ -78,19 +78,19 @@ fn read(input: Input<'_>, context: &Context) -> Result<Overview, Error> {
         }
         Ok(replayed)
     };
-    Overview::read(input, replay).map_err(|error| match error {
+    InputOverview::read(input, replay).map_err(|error| match error {
         recovery::Error::Open(error) => error.into(),
         error => Error::new(error),
     })
 }
 
 /// Warns if the WAL may have lost its end, which a replay takes for a torn write or for nothing.
-fn warn_about_end(input: Input<'_>, context: &Context) {
+fn warn_about_end(input: RecoveryInput<'_>, context: &UtlContext) {
     let Ok(Some(directory)) = input.directory() else { return };
     let wal = directory.wal();
     let snap = directory.snap();
     let no_mmap = input.opening.no_mmap;
-    let source = logs::Source { wal, is_segment: false, snap: Some(&snap), no_mmap };
+    let source = logs::WalLocation { wal, is_segment: false, snap: Some(&snap), no_mmap };
     if let Some(end) = source.end_problem() {
         context.warn(format_args!("{}: the last writes may be missing: {end}", wal.display()));
     }
@@ -115,7 +115,7 @@ fn write_text(Report { path, overview }: &Report, out: &mut dyn Write) -> io::Re
 }
 
 /// Returns each label and its value, if that is known.
-fn rows(overview: &Overview) -> Vec<(&'static str, Option<String>)> {
+fn rows(overview: &InputOverview) -> Vec<(&'static str, Option<String>)> {
     let content = &overview.content;
     let cluster = join([
         overview.cluster_id.clone(),
@@ -163,7 +163,7 @@ fn join(parts: impl IntoIterator<Item = Option<String>>) -> Option<String> {
     parts.into_iter().flatten().reduce(|all, part| all + ", " + &part)
 }
 
-fn revisions(content: &Content) -> Option<String> {
+fn revisions(content: &ContentFigures) -> Option<String> {
     let current = content.revision.map_or("-".to_owned(), |revision| revision.to_string());
     let compacted = content.compact_revision.map(|revision| match revision {
         0 => "never compacted".to_owned(),
@@ -172,14 +172,14 @@ fn revisions(content: &Content) -> Option<String> {
     join([Some(current), compacted])
 }
 
-fn alarms(content: &Content) -> Option<String> {
+fn alarms(content: &ContentFigures) -> Option<String> {
     let alarms = content.alarms.as_ref()?.iter();
     let texts =
         alarms.map(|it| Some(format!("{} on {}", Color::Failure.paint(it.alarm), it.member_id)));
     join(texts).or_else(|| Some("none".to_owned()))
 }
 
-fn auth(content: &Content) -> Option<String> {
+fn auth(content: &ContentFigures) -> Option<String> {
     let state =
         content.auth_enabled.map_or("-", |is_on| if is_on { "enabled" } else { "disabled" });
     join([
@@ -190,7 +190,7 @@ fn auth(content: &Content) -> Option<String> {
 }
 
 /// Says which entries the figures include.
-fn applied(overview: &Overview) -> Option<String> {
+fn applied(overview: &InputOverview) -> Option<String> {
     let stored = overview.consistent_index?;
     Some(match overview.replayed_index {
         Some(index) => format!("entry {index}, replayed from the WAL; the database is at {stored}"),

@@ -4,18 +4,18 @@ use std::ffi::OsString;
 use std::io::{self, Write};
 use std::path::{Path, PathBuf};
 
-use super::super::output::{Color, Format, OutputOptions, Show, escape_controls, json};
-use super::Context;
+use super::super::output::{Color, OutputFormat, OutputOptions, Show, escape_controls, json};
+use super::UtlContext;
 use crate::base::diagnostic::Diagnostic;
 use crate::base::text;
 use crate::cmd::offline::PRINTED;
 use crate::cmd::parser;
 use crate::cmd::utl::cli::reader_timeout;
 use crate::cmd::{Error, ErrorKind, Exit, Progress, formats};
-use crate::format::input::Subject;
+use crate::format::input::InputSubject;
 use crate::inspect::logs::Fault;
 use crate::inspect::verify::{
-    As, Cause, DatabaseFacts, Kind, LogFacts, Place, Report, Severity, VerifyError,
+    As, DatabaseFacts, FindingCause, Kind, LogFacts, Place, Report, Severity, VerifyError,
 };
 use crate::recovery::{Depth, assess};
 
@@ -46,7 +46,7 @@ pub(super) struct VerifyArgs {
     args: Vec<OsString>,
 }
 
-pub(super) fn run(args: &VerifyArgs, context: &mut Context) -> Result<Exit, Error> {
+pub(super) fn run(args: &VerifyArgs, context: &mut UtlContext) -> Result<Exit, Error> {
     if args.args.is_empty() {
         return Err(Error::usage(
             "verify takes a data directory, database, snapshot, log segment or .snap",
@@ -73,7 +73,7 @@ pub(super) fn run(args: &VerifyArgs, context: &mut Context) -> Result<Exit, Erro
     }
     let mut worst = Severity::Note;
     for (position, path) in args.args.iter().map(Path::new).enumerate() {
-        if position > 0 && output.format == Format::Simple {
+        if position > 0 && output.format == OutputFormat::Simple {
             writeln!(context.out)?;
         }
         match check(path, args, taken_for, context) {
@@ -106,9 +106,9 @@ fn check(
     path: &Path,
     args: &VerifyArgs,
     taken_for: Option<As>,
-    context: &Context,
+    context: &UtlContext,
 ) -> Result<Answer, Error> {
-    let subject = if taken_for.is_some() { Subject::Buckets } else { Subject::Member };
+    let subject = if taken_for.is_some() { InputSubject::Buckets } else { InputSubject::Member };
     let input = context.reader.input(path, args.wal_dir.as_deref(), subject);
     let input = input.map_err(|failure| failure.with_exit(Exit::CannotTell))?;
     let path = input.path();
@@ -136,8 +136,10 @@ fn check(
     })?;
     drop(progress);
     let unread = assessment.report.unread_files();
-    let is_cut =
-        assessment.report.causes().any(|cause| matches!(cause, Cause::Wal(Fault::Cut { .. })));
+    let is_cut = assessment
+        .report
+        .causes()
+        .any(|cause| matches!(cause, FindingCause::Wal(Fault::Cut { .. })));
     let mut report = assessment.report;
     report.path = context.reader.name_of(&report.path);
     for finding in &mut report.findings {
@@ -164,7 +166,7 @@ impl Show for Unopened<'_> {
     }
 
     fn json(&self, _output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
-        let mut object = json::Object::open(out)?;
+        let mut object = json::JsonObject::open(out)?;
         json::text(object.member("path")?, self.path.as_os_str().as_encoded_bytes())?;
         object.always_text("verdict", self.verdict.verdict_name())?;
         object.always_text("error", &self.reason)?;
@@ -310,7 +312,7 @@ impl Show for Answer {
 
     fn json(&self, output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
         let report = &self.report;
-        let mut object = json::Object::open_as(output.encoding(), out)?;
+        let mut object = json::JsonObject::open_as(output.encoding(), out)?;
         json::text(object.member("path")?, report.path.as_os_str().as_encoded_bytes())?;
         let kind = match report.kind {
             Kind::DataDir => "data-dir",

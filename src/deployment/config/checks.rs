@@ -4,11 +4,11 @@
 //! description of a valid value.
 
 use crate::base::excerpt::Url;
-use crate::deployment::server_config::{Flag, Values, legacy, rules};
-use crate::deployment::{Rejection, Settings};
+use crate::deployment::server_config::{Flag, FlagValues, legacy, rules};
+use crate::deployment::{MemberSettings, RejectedSetting};
 
 /// The flags that a rule reads, what the first of them must be, and the rule.
-type Check = (&'static [Flag], &'static str, fn(&mut Values) -> bool);
+type Check = (&'static [Flag], &'static str, fn(&mut FlagValues) -> bool);
 
 const LISTENERS: [Flag; 4] = [
     Flag::ListenClientUrls,
@@ -67,16 +67,16 @@ const CHECKS: &[Check] = &[
     (&[Flag::CompactHashCheckTime], "greater than 0", |values| rules::check_unused(values).is_ok()),
 ];
 
-fn has_valid_tls(values: &mut Values) -> bool {
+fn has_valid_tls(values: &mut FlagValues) -> bool {
     rules::tls_protocol(values).is_ok()
 }
 
-fn has_hosts(values: &mut Values) -> bool {
+fn has_hosts(values: &mut FlagValues) -> bool {
     rules::check_advertised_hosts(values).is_ok()
 }
 
 /// Adds the defaults that the doctor needs, and rejects the values that break a rule.
-pub(super) fn finish(settings: &mut Settings) {
+pub(super) fn finish(settings: &mut MemberSettings) {
     const DEFAULTED: [Flag; 5] = [
         Flag::ListenClientUrls,
         Flag::ListenPeerUrls,
@@ -116,8 +116,8 @@ pub(super) fn finish(settings: &mut Settings) {
 
 /// Returns the values of `flags` or their defaults, unless one is unknown or is valid only in some
 /// versions.
-fn known_values(flags: &[Flag], settings: &Settings) -> Option<Values> {
-    let mut values = Values::default();
+fn known_values(flags: &[Flag], settings: &MemberSettings) -> Option<FlagValues> {
+    let mut values = FlagValues::default();
     for &flag in flags.iter().filter(|flag| settings.is_set(**flag)) {
         let value =
             settings.raw(flag).filter(|value| legacy::removal(flag.name(), value).is_none())?;
@@ -127,8 +127,17 @@ fn known_values(flags: &[Flag], settings: &Settings) -> Option<Values> {
 }
 
 /// Records that `flag` has an invalid value. `source` is the subject of the message.
-pub(super) fn reject(flag: Flag, source: &str, expected: &'static str, settings: &mut Settings) {
-    settings.rejections.push(Rejection::Invalid { flag, source: source.to_owned(), expected });
+pub(super) fn reject(
+    flag: Flag,
+    source: &str,
+    expected: &'static str,
+    settings: &mut MemberSettings,
+) {
+    settings.rejections.push(RejectedSetting::Invalid {
+        flag,
+        source: source.to_owned(),
+        expected,
+    });
 }
 
 /// Records that `flag` breaks a rule as long as `missing` has its default.
@@ -136,8 +145,8 @@ pub(super) fn reject_unless_set(
     missing: Flag,
     flag: Flag,
     expected: &str,
-    settings: &mut Settings,
+    settings: &mut MemberSettings,
 ) {
     let rule = format!("--{flag} must be {expected}");
-    settings.rejections.push(Rejection::Incomplete { missing, rule });
+    settings.rejections.push(RejectedSetting::Incomplete { missing, rule });
 }

@@ -3,16 +3,16 @@
 use super::launch::Launch;
 use super::pod::image_version;
 use super::words::{Environment, etcd_arguments};
-use crate::base::container::Volume;
+use crate::base::container::ContainerVolume;
 use crate::base::container::inspect::Inspect;
 use crate::deployment::server_config::image::bitnami;
-use crate::deployment::{Mount, Settings};
+use crate::deployment::{MemberSettings, Mount};
 
-pub(super) fn read(inspect: &Inspect, settings: &mut Settings) -> Launch {
+pub(super) fn read(inspect: &Inspect, settings: &mut MemberSettings) -> Launch {
     let config = &inspect.config;
     settings.version = config.image.as_deref().and_then(image_version);
     settings.working_directory = Some(config.working_dir.as_deref().unwrap_or("/").into());
-    settings.mounts = Volume::list(inspect, &[]).into_iter().map(Mount::from).collect();
+    settings.mounts = ContainerVolume::list(inspect, &[]).into_iter().map(Mount::from).collect();
 
     // The engine sets this variable, but does not list it.
     let host_name = config.hostname.as_deref().map(|name| ("HOSTNAME", name));
@@ -39,8 +39,8 @@ pub(super) fn read(inspect: &Inspect, settings: &mut Settings) -> Launch {
     Launch { command, arguments, environment, has_all_variables: true, uses_host_network }
 }
 
-impl From<Volume> for Mount {
-    fn from(volume: Volume) -> Self {
+impl From<ContainerVolume> for Mount {
+    fn from(volume: ContainerVolume) -> Self {
         Self { container: volume.destination, host: volume.source }
     }
 }

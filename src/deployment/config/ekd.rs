@@ -10,9 +10,10 @@ use crate::base::container::Workload;
 use crate::deployment::command_line::Argument;
 use crate::deployment::server_config::image::OwnImage;
 use crate::deployment::server_config::{
-    Files, Flag, FlagDialect, Kind, Parsed, Support, Values, merge, parse, rules,
+    Flag, FlagDialect, FlagKind, FlagSupport, FlagValues, ParsedFlags, ServerFiles, merge, parse,
+    rules,
 };
-use crate::deployment::{CommandLine, Settings, UNKNOWN};
+use crate::deployment::{EtcdCommandLine, MemberSettings, UNKNOWN};
 use crate::format::data_dir::layout;
 
 /// Returns `None` and changes nothing if a setting is unknown, or if `ekd` rejects it.
@@ -20,14 +21,16 @@ pub(super) fn read(
     launch: &Launch,
     image: &OwnImage,
     purpose: Purpose,
-    settings: &mut Settings,
+    settings: &mut MemberSettings,
 ) -> Option<()> {
     if !launch.has_all_variables {
         return None;
     }
     let arguments = launch.arguments.as_ref()?;
     let arguments: Vec<_> = arguments.iter().map(OsString::from).collect();
-    let Parsed::Values(flags) = parse(&arguments, dialect_of(&launch.command)) else { return None };
+    let ParsedFlags::Values(flags) = parse(&arguments, dialect_of(&launch.command)) else {
+        return None;
+    };
     let variables = launch.environment.iter().map(|(name, value)| (name.into(), value.into()));
     let files = WorkloadFiles { settings, purpose, config_file: Cell::default() };
     let values = merge(flags, variables.collect(), image, &files).ok()?;
@@ -54,23 +57,23 @@ pub(super) fn dialect_of(command: &[String]) -> FlagDialect {
 
 /// Returns the flags that both `ekd` and etcd reject. `ekd` exits on those before it has a log.
 pub(super) fn rejected_flags(
-    line: &CommandLine,
+    line: &EtcdCommandLine,
     dialect: FlagDialect,
 ) -> impl Iterator<Item = (&str, &str)> {
     // `ekd run` and `ekd cluster` have other flags.
     let has_subcommand = matches!(line.0.first(), Some(Argument::Stray(_)));
     line.flags().filter(move |(name, value)| {
-        let is_own = Flag::from_name(name).is_some_and(|flag| flag.support() == Support::Own);
+        let is_own = Flag::from_name(name).is_some_and(|flag| flag.support() == FlagSupport::Own);
         let is_rejected =
-            matches!(parse(&[format!("--{name}={value}").into()], dialect), Parsed::Usage(_));
+            matches!(parse(&[format!("--{name}={value}").into()], dialect), ParsedFlags::Usage(_));
         is_rejected && !is_own && !has_subcommand && !value.contains(UNKNOWN)
     })
 }
 
 /// Copies each flag that `ekd` accepts by itself, for a line that [`read`] could not use.
-pub(super) fn copy_valid_flags(line: &CommandLine, settings: &mut Settings) {
+pub(super) fn copy_valid_flags(line: &EtcdCommandLine, settings: &mut MemberSettings) {
     for (name, value) in line.flags() {
-        if let Parsed::Values(values) =
+        if let ParsedFlags::Values(values) =
             parse(&[format!("--{name}={value}").into()], FlagDialect::Ekd)
         {
             copy_etcd_flags(&values, settings);
@@ -78,13 +81,13 @@ pub(super) fn copy_valid_flags(line: &CommandLine, settings: &mut Settings) {
     }
 }
 
-fn copy_etcd_flags(values: &Values, settings: &mut Settings) {
+fn copy_etcd_flags(values: &FlagValues, settings: &mut MemberSettings) {
     for (flag, text) in values.iter() {
-        if flag.support() == Support::Own || text.is_empty() {
+        if flag.support() == FlagSupport::Own || text.is_empty() {
             continue;
         }
         let value = match flag.kind() {
-            Kind::Bool => values.boolean(flag).to_string(),
+            FlagKind::Bool => values.boolean(flag).to_string(),
             _ => text.to_owned(),
         };
         settings.values.insert(flag, value);
@@ -93,7 +96,7 @@ fn copy_etcd_flags(values: &Values, settings: &mut Settings) {
 
 /// The files of a container or a Pod, as far as this machine can see them.
 struct WorkloadFiles<'a> {
-    settings: &'a Settings,
+    settings: &'a MemberSettings,
     purpose: Purpose,
     /// The config file that was read, if it is on this machine.
     config_file: Cell<Option<PathBuf>>,
@@ -113,7 +116,7 @@ impl WorkloadFiles<'_> {
     }
 }
 
-impl Files for WorkloadFiles<'_> {
+impl ServerFiles for WorkloadFiles<'_> {
     fn read(&self, path: &Path) -> Result<String, String> {
         self.config_file.set(self.local(path));
         let mut text = self.local(path).and_then(|file| read_named(&file).ok());

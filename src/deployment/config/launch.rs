@@ -10,16 +10,18 @@ use super::ekd;
 use super::load::{copy_config_file, parse_yaml, read_named};
 use super::words::{Environment, own_image, script_flag};
 use crate::base::go;
-use crate::deployment::command_line::{Argument, CommandLine};
+use crate::deployment::command_line::{Argument, EtcdCommandLine};
 use crate::deployment::error::unreadable;
 use crate::deployment::server_config::config_file::{etcd_key, etcd_settings, expected, flag_text};
 use crate::deployment::server_config::environment::{etcd_flag, flag_name};
 use crate::deployment::server_config::image::{OwnImage, bitnami, cfg_variables};
 use crate::deployment::server_config::legacy;
 use crate::deployment::server_config::{
-    Flag, FlagDialect, Kind, Support, Values, closest, file_keys,
+    Flag, FlagDialect, FlagKind, FlagSupport, FlagValues, closest, file_keys,
 };
-use crate::deployment::{Error, NEXT_VERSION_FLAG, Obsolete, Rejection, Settings, Source, UNKNOWN};
+use crate::deployment::{
+    Error, MemberSettings, NEXT_VERSION_FLAG, Obsolete, RejectedSetting, SettingForm, UNKNOWN,
+};
 
 /// The flags that [`Launch::guess`] also looks for in a start script.
 const CONNECTION_FLAGS: [Flag; 6] = [
@@ -51,7 +53,7 @@ pub(super) struct Launch {
 
 impl Launch {
     /// Reads the values into `settings`, and checks them.
-    pub(super) fn apply(mut self, settings: &mut Settings) -> Result<(), Error> {
+    pub(super) fn apply(mut self, settings: &mut MemberSettings) -> Result<(), Error> {
         if !self.read_own_image(Purpose::Diagnosis, settings) {
             self.read(settings)?;
         }
@@ -60,7 +62,7 @@ impl Launch {
     }
 
     /// Unlike a diagnosis, a connection can use a guess, because the client checks who answers.
-    pub(super) fn guess(mut self, settings: &mut Settings) {
+    pub(super) fn guess(mut self, settings: &mut MemberSettings) {
         if self.read_own_image(Purpose::Connection, settings) {
             return;
         }
@@ -78,7 +80,7 @@ impl Launch {
     }
 
     /// Returns whether the server is `ekd` in one of our images, and all of its settings were read.
-    fn read_own_image(&mut self, purpose: Purpose, settings: &mut Settings) -> bool {
+    fn read_own_image(&mut self, purpose: Purpose, settings: &mut MemberSettings) -> bool {
         let Some(image) = own_image(&self.environment) else { return false };
         let image = image.with_host_network(self.uses_host_network);
         // The tag of the image is not a version of etcd.
@@ -90,7 +92,7 @@ impl Launch {
         }
         // etcd's rules would give wrong defaults, so only what the command line states is used.
         if let Some(arguments) = self.arguments.take() {
-            let line = CommandLine::parse(&arguments);
+            let line = EtcdCommandLine::parse(&arguments);
             ekd::copy_valid_flags(&line, settings);
             for (name, value) in ekd::rejected_flags(&line, ekd::dialect_of(&self.command)) {
                 apply_flag(name, value, settings);
@@ -102,7 +104,7 @@ impl Launch {
                 let is_repeated = line.has(&flag);
                 if is_repeated {
                     let variable = variable.clone();
-                    settings.rejections.push(Rejection::Conflict { flag, variable });
+                    settings.rejections.push(RejectedSetting::Conflict { flag, variable });
                 }
                 !is_repeated
             });
@@ -122,9 +124,9 @@ impl Launch {
         false
     }
 
-    fn read(self, settings: &mut Settings) -> Result<(), Error> {
+    fn read(self, settings: &mut MemberSettings) -> Result<(), Error> {
         settings.is_complete = self.arguments.is_some() && self.has_all_variables;
-        let line = self.arguments.as_deref().map(CommandLine::parse);
+        let line = self.arguments.as_deref().map(EtcdCommandLine::parse);
         for argument in line.iter().flat_map(|line| &line.0) {
             apply_argument(argument, settings);
         }
@@ -155,7 +157,7 @@ impl Launch {
                     settings.files.push(path);
                 }
                 Ok((Err(error), path)) if error.kind() == ErrorKind::NotFound => {
-                    settings.rejections.push(Rejection::MissingFile(path));
+                    settings.rejections.push(RejectedSetting::MissingFile(path));
                 }
                 Ok((Err(error), path)) => return Err(unreadable(&path, error)),
                 Err(reason) => match copy {
@@ -172,11 +174,11 @@ impl Launch {
         for (variable, value) in self.environment {
             let flag = flag_name(&variable);
             if settings.has_argument(&flag) {
-                settings.rejections.push(Rejection::Conflict { flag, variable });
+                settings.rejections.push(RejectedSetting::Conflict { flag, variable });
             } else if let Some(flag) = etcd_flag(&flag) {
-                set(flag, Source::Variable, &value, settings);
+                set(flag, SettingForm::Variable, &value, settings);
             } else {
-                set_removed(&flag, Source::Variable, &value, settings);
+                set_removed(&flag, SettingForm::Variable, &value, settings);
             }
         }
         let flag = Flag::AdvertiseClientUrls;
@@ -195,7 +197,12 @@ impl Launch {
     }
 
     /// Warns about the flags and variables whose values the config file does not repeat.
-    fn note_ignored(&self, flags: &BTreeMap<Flag, String>, file: String, settings: &mut Settings) {
+    fn note_ignored(
+        &self,
+        flags: &BTreeMap<Flag, String>,
+        file: String,
+        settings: &mut MemberSettings,
+    ) {
         let mut flags = Vec::from_iter(flags);
         flags.sort_by_key(|(flag, _)| flag.name());
         let flags = flags.into_iter().map(|(flag, value)| (format!("--{flag}"), *flag, value));
@@ -219,22 +226,22 @@ impl Launch {
     }
 }
 
-pub(super) fn apply_yaml(document: &Value, settings: &mut Settings) {
+pub(super) fn apply_yaml(document: &Value, settings: &mut MemberSettings) {
     settings.is_complete = true;
     settings.accepts_next_version = false;
     settings.uses_v2_discovery = false;
     for (key, value) in document.as_object().into_iter().flatten() {
         if let Some(text) = legacy::find(key).and_then(|old| flag_text(old.kind(), value)) {
-            set_removed(key, Source::FileKey, &text, settings);
+            set_removed(key, SettingForm::FileKey, &text, settings);
         }
     }
     if document.get("peer-transport-security").is_some_and(Value::is_null) {
-        settings.rejections.push(Rejection::EmptyPeerSection);
+        settings.rejections.push(RejectedSetting::EmptyPeerSection);
     }
     for (flag, value) in etcd_settings(document) {
         let text = flag_text(flag.kind(), value).unwrap_or_else(|| UNKNOWN.to_owned());
         if file_keys::can_decode(etcd_key(flag), value) {
-            set(flag, Source::FileKey, &text, settings);
+            set(flag, SettingForm::FileKey, &text, settings);
         } else {
             // The wrong type is the only fault to report. The other checks use what was meant.
             let meant = checked_value(flag, &text).unwrap_or_else(|| UNKNOWN.to_owned());
@@ -244,17 +251,19 @@ pub(super) fn apply_yaml(document: &Value, settings: &mut Settings) {
     // `ekd` accepts more types than etcd.
     if !settings.is_ekd {
         let mismatches = file_keys::mismatches(document);
-        settings.rejections.extend(mismatches.into_iter().map(Rejection::FileKey));
+        settings.rejections.extend(mismatches.into_iter().map(RejectedSetting::FileKey));
     }
 }
 
-fn apply_argument(argument: &Argument, settings: &mut Settings) {
+fn apply_argument(argument: &Argument, settings: &mut MemberSettings) {
     match argument {
         Argument::Flag { name, value: Some(value), .. } => apply_flag(name, value, settings),
-        Argument::Flag { position, .. } => settings.rejections.push(Rejection::Stray(*position)),
+        Argument::Flag { position, .. } => {
+            settings.rejections.push(RejectedSetting::Stray(*position))
+        }
         Argument::Stray(position) => {
             settings.is_complete = false;
-            settings.rejections.push(Rejection::Stray(*position));
+            settings.rejections.push(RejectedSetting::Stray(*position));
         }
         Argument::Unknown(position) => {
             settings.is_complete = false;
@@ -265,26 +274,26 @@ fn apply_argument(argument: &Argument, settings: &mut Settings) {
     }
 }
 
-fn apply_flag(name: &str, value: &str, settings: &mut Settings) {
+fn apply_flag(name: &str, value: &str, settings: &mut MemberSettings) {
     if let Some(flag) = etcd_flag(name) {
         if legacy::is_new_in_3_6(flag) {
-            settings.rejections.push(Rejection::TooNew(flag));
+            settings.rejections.push(RejectedSetting::TooNew(flag));
         }
-        set(flag, Source::Flag, value, settings);
+        set(flag, SettingForm::Flag, value, settings);
     } else if legacy::find(name).is_some() {
-        set_removed(name, Source::Flag, value, settings);
+        set_removed(name, SettingForm::Flag, value, settings);
     } else {
-        let names = Flag::all().filter(|it| it.support() != Support::Own).map(Flag::name);
+        let names = Flag::all().filter(|it| it.support() != FlagSupport::Own).map(Flag::name);
         // The flag that was meant must not count as unset.
         settings.is_complete = false;
         let similar = closest(name, names);
-        settings.rejections.push(Rejection::Undefined { similar, flag: name.to_owned() });
+        settings.rejections.push(RejectedSetting::Undefined { similar, flag: name.to_owned() });
     }
 }
 
 /// Keeps what a diagnosis needs from a flag that only older versions have.
-fn set_removed(name: &str, source: Source, value: &str, settings: &mut Settings) {
-    if source == Source::Flag || !value.is_empty() {
+fn set_removed(name: &str, source: SettingForm, value: &str, settings: &mut MemberSettings) {
+    if source == SettingForm::Flag || !value.is_empty() {
         settings.obsolete.extend(Obsolete::of(name, value, source));
     }
     match name {
@@ -296,9 +305,9 @@ fn set_removed(name: &str, source: Source, value: &str, settings: &mut Settings)
     }
 }
 
-fn set(flag: Flag, source: Source, value: &str, settings: &mut Settings) {
+fn set(flag: Flag, source: SettingForm, value: &str, settings: &mut MemberSettings) {
     // etcd 3.4 rejects an empty level, and only the command line passes one on.
-    if value.is_empty() && (flag, source) != (Flag::LogLevel, Source::Flag) {
+    if value.is_empty() && (flag, source) != (Flag::LogLevel, SettingForm::Flag) {
         settings.values.remove(&flag);
         return;
     }
@@ -307,13 +316,13 @@ fn set(flag: Flag, source: Source, value: &str, settings: &mut Settings) {
     let checked = checked_value(flag, value);
     if checked.is_none() {
         let expected = match flag.kind() {
-            Kind::Urls => "a list of URLs with a scheme and a port, and without a path",
-            Kind::Origins => "* or a list of URLs with a scheme and a port",
-            Kind::Gates => "a list of NAME=true or NAME=false, with names from `etcd --help`",
-            Kind::Fallback => "exit",
-            Kind::Stages => "a stage from `etcd --help`, such as write-only",
-            Kind::Duration => "a duration such as 10s",
-            Kind::Text => "on one line; look for an unclosed quote",
+            FlagKind::Urls => "a list of URLs with a scheme and a port, and without a path",
+            FlagKind::Origins => "* or a list of URLs with a scheme and a port",
+            FlagKind::Gates => "a list of NAME=true or NAME=false, with names from `etcd --help`",
+            FlagKind::Fallback => "exit",
+            FlagKind::Stages => "a stage from `etcd --help`, such as write-only",
+            FlagKind::Duration => "a duration such as 10s",
+            FlagKind::Text => "on one line; look for an unclosed quote",
             kind => expected(kind),
         };
         reject(flag, &source.spell(flag.name()), expected, settings);
@@ -329,18 +338,20 @@ fn checked_value(flag: Flag, value: &str) -> Option<String> {
     let bytes = value.as_bytes();
     let is_valid = match flag.kind() {
         // After an unclosed quote, the value holds the next lines, which may have a password.
-        Kind::Text if ["name", "-dir", "-file"].iter().any(|end| flag.name().ends_with(end)) => {
+        FlagKind::Text
+            if ["name", "-dir", "-file"].iter().any(|end| flag.name().ends_with(end)) =>
+        {
             !value.contains('\n')
         }
-        Kind::Text | Kind::List => true,
-        Kind::Bool => return go::flags::boolean(bytes).ok().map(|is_on| is_on.to_string()),
+        FlagKind::Text | FlagKind::List => true,
+        FlagKind::Bool => return go::flags::boolean(bytes).ok().map(|is_on| is_on.to_string()),
         // `ekd` also accepts sizes with a unit.
-        Kind::Int => go::flags::int(bytes, 0).is_ok(),
-        Kind::Uint => go::flags::uint(bytes, 0).is_ok(),
+        FlagKind::Int => go::flags::int(bytes, 0).is_ok(),
+        FlagKind::Uint => go::flags::uint(bytes, 0).is_ok(),
         _ => {
             // Only some versions reject a removed value, so it is among the obsolete settings.
             let is_removed = legacy::removal(flag.name(), value).is_some();
-            is_removed || Values::new(FlagDialect::Etcd).set(flag, value).is_ok()
+            is_removed || FlagValues::new(FlagDialect::Etcd).set(flag, value).is_ok()
         }
     };
     is_valid.then(|| value.to_owned())

@@ -8,20 +8,20 @@ use serde_json::Value;
 use super::launch::{Launch, apply_yaml};
 use super::{checks, env_file, pod, unit};
 use crate::base::container::manifest::Manifest;
-use crate::base::container::{State, Workload};
+use crate::base::container::{Workload, WorkloadState};
 use crate::base::text::bounded;
 use crate::deployment::error::unreadable;
 use crate::deployment::server_config::Flag;
 use crate::deployment::server_config::config_file::{document, etcd_settings};
 use crate::deployment::server_config::file_keys::mismatches;
-use crate::deployment::{Error, Installer, Process, Root, Settings};
+use crate::deployment::{Error, EtcdProcess, Installer, MemberSettings, NodeRoot};
 use crate::format::input::decode_text;
 
 pub(super) const MAX_FILE_BYTES: u64 = 1 << 20;
 const RKE2_MANIFEST: &str = "/var/lib/rancher/rke2/agent/pod-manifests/etcd.yaml";
 
 /// Reads `file`. If an installer's unit or Pod refers to it, that supplies the other settings.
-pub(crate) fn load(file: &Path, root: &Root) -> Result<Settings, Error> {
+pub(crate) fn load(file: &Path, root: &NodeRoot) -> Result<MemberSettings, Error> {
     let installer = Installer::of(&std::path::absolute(file).unwrap_or_default());
     let file = root.confine(file);
     let launcher = match installer {
@@ -31,7 +31,7 @@ pub(crate) fn load(file: &Path, root: &Root) -> Result<Settings, Error> {
         }
         _ => None,
     };
-    let uses_file = |it: &Settings| {
+    let uses_file = |it: &MemberSettings| {
         it.files.iter().any(|used| used.canonicalize().ok() == file.canonicalize().ok())
     };
     let whole = launcher.map(|launcher| read(&launcher, root)).transpose()?.filter(uses_file);
@@ -42,11 +42,14 @@ pub(crate) fn load(file: &Path, root: &Root) -> Result<Settings, Error> {
 }
 
 /// Reads a Pod manifest or etcd's YAML file to connect to its etcd. The result has no defaults.
-pub(crate) fn load_for_client(file: &Path, root: &Root) -> Result<Settings, Error> {
+pub(crate) fn load_for_client(file: &Path, root: &NodeRoot) -> Result<MemberSettings, Error> {
     let text = read_text(file).map_err(|error| unreadable(file, error))?;
     let document = parse_yaml(file, &text)?;
-    let mut settings =
-        Settings { root: root.clone(), files: vec![file.to_owned()], ..Settings::default() };
+    let mut settings = MemberSettings {
+        root: root.clone(),
+        files: vec![file.to_owned()],
+        ..MemberSettings::default()
+    };
     match Manifest::from_document(&document) {
         Some(manifest) => pod::read(&manifest, &mut settings).guess(&mut settings),
         None => apply_yaml(&document, &mut settings),
@@ -55,8 +58,8 @@ pub(crate) fn load_for_client(file: &Path, root: &Root) -> Result<Settings, Erro
 }
 
 /// Reads the arguments, the variables and the config file of a running etcd.
-pub(crate) fn load_process(pid: u32) -> Result<Settings, Error> {
-    let process = Process::open(pid)?;
+pub(crate) fn load_process(pid: u32) -> Result<MemberSettings, Error> {
+    let process = EtcdProcess::open(pid)?;
     let launch = Launch {
         command: process.command.clone(),
         arguments: Some(process.command[1..].to_vec()),
@@ -66,7 +69,7 @@ pub(crate) fn load_process(pid: u32) -> Result<Settings, Error> {
     };
     let working_directory = Some(process.directory.clone());
     let mut settings =
-        Settings { working_directory, process: Some(process), ..Settings::default() };
+        MemberSettings { working_directory, process: Some(process), ..MemberSettings::default() };
     launch.apply(&mut settings)?;
     // A config file replaces all other values, even if it cannot be read.
     if !settings.is_complete && settings.values.is_empty() {
@@ -75,10 +78,13 @@ pub(crate) fn load_process(pid: u32) -> Result<Settings, Error> {
     Ok(settings)
 }
 
-fn read(file: &Path, root: &Root) -> Result<Settings, Error> {
+fn read(file: &Path, root: &NodeRoot) -> Result<MemberSettings, Error> {
     let text = read_text(file).map_err(|error| unreadable(file, error))?;
-    let mut settings =
-        Settings { root: root.clone(), files: vec![file.to_owned()], ..Settings::default() };
+    let mut settings = MemberSettings {
+        root: root.clone(),
+        files: vec![file.to_owned()],
+        ..MemberSettings::default()
+    };
     if text.trim().is_empty() && Installer::of(file) == Some(Installer::Kubeadm) {
         return Err(Error::EmptyManifest(file.to_owned()));
     }
@@ -97,7 +103,7 @@ fn read(file: &Path, root: &Root) -> Result<Settings, Error> {
                 // kubectl printed this manifest, possibly on another machine than the Pod's node.
                 settings.is_remote = root.directory().is_none()
                     && manifest.spec.node_name != Some(unit::host_name(root));
-                settings.state = settings.is_remote.then(|| State::of_pod(&manifest));
+                settings.state = settings.is_remote.then(|| WorkloadState::of_pod(&manifest));
             }
             pod::read(&manifest, &mut settings).apply(&mut settings)?;
         } else if document["services"].is_object() {
@@ -130,7 +136,7 @@ pub(crate) fn read_named(file: &Path) -> io::Result<String> {
 }
 
 /// Reads the file of `--config-file` out of a container. Returns its path there, and its text.
-pub(super) fn copy_config_file(settings: &Settings) -> Option<(PathBuf, String)> {
+pub(super) fn copy_config_file(settings: &MemberSettings) -> Option<(PathBuf, String)> {
     let path = settings.working_directory.as_ref()?.join(settings.text(Flag::ConfigFile)?);
     if let Some(process) = &settings.process {
         return read_named(&process.current_path(&path)).ok().map(|text| (path, text));

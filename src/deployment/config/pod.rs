@@ -12,9 +12,9 @@ use crate::base::excerpt::Url;
 use crate::base::release::EtcdVersion;
 use crate::deployment::server_config::config_file::document;
 use crate::deployment::server_config::image::{OwnImage, bitnami};
-use crate::deployment::{Mount, Root, Settings, UNKNOWN};
+use crate::deployment::{MemberSettings, Mount, NodeRoot, UNKNOWN};
 
-pub(super) fn read(manifest: &Manifest, settings: &mut Settings) -> Launch {
+pub(super) fn read(manifest: &Manifest, settings: &mut MemberSettings) -> Launch {
     let spec = &manifest.spec;
     let Some(container) = manifest.etcd_container().or(spec.containers.first()) else {
         return Launch::default();
@@ -144,7 +144,7 @@ pub(super) fn image_version(image: &str) -> Option<EtcdVersion> {
 pub(super) fn rivals(
     file: &Path,
     manifest: &Manifest,
-    root: &Root,
+    root: &NodeRoot,
 ) -> Vec<(PathBuf, Option<PathBuf>)> {
     let directory = file.parent().filter(|it| *it != Path::new("")).unwrap_or(Path::new("."));
     let others = root.list(directory).into_iter().filter(|(name, path)| {
@@ -159,7 +159,7 @@ pub(super) fn rivals(
 fn read_rival(
     path: PathBuf,
     manifest: &Manifest,
-    root: &Root,
+    root: &NodeRoot,
 ) -> Option<(PathBuf, Option<PathBuf>)> {
     let text = read_text(&path).ok().filter(|text| text.contains("containers"))?;
     let other = Manifest::from_document(&document(&text).ok()?)?;
@@ -168,7 +168,7 @@ fn read_rival(
     {
         return None;
     }
-    let mut settings = Settings { root: root.clone(), ..Settings::default() };
+    let mut settings = MemberSettings { root: root.clone(), ..MemberSettings::default() };
     let applied = read(&other, &mut settings).apply(&mut settings);
     let data_dir = if applied.is_ok() { settings.data_dir().ok() } else { None };
     Some((path, data_dir))

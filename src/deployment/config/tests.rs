@@ -9,7 +9,7 @@ use crate::base::container::Workload;
 use crate::base::container::manifest::Manifest;
 use crate::base::container::recorded::{ENGINES, container, pod};
 use crate::deployment::server_config::Flag;
-use crate::deployment::{Installer, Rejection, Root, Settings};
+use crate::deployment::{Installer, MemberSettings, NodeRoot, RejectedSetting};
 
 #[test]
 fn every_engine_gives_the_listener_and_the_data_directory() {
@@ -59,9 +59,15 @@ const DEFAULT: &str = "EKD_DEFAULT_HOST=0.0.0.0";
 const DROP_IN: &str = "EKD_DEFAULT_HOST=0.0.0.0 EKD_DROP_IN=1";
 
 /// Reads the settings of a container that has these volumes, and these files on them.
-fn diagnose(variables: &str, command: &str, volumes: &str, files: &[(&str, &str)]) -> Settings {
+fn diagnose(
+    variables: &str,
+    command: &str,
+    volumes: &str,
+    files: &[(&str, &str)],
+) -> MemberSettings {
     let root = tempfile::tempdir().unwrap();
-    let mut settings = Settings { root: Root::at(root.path()), ..Settings::default() };
+    let mut settings =
+        MemberSettings { root: NodeRoot::at(root.path()), ..MemberSettings::default() };
     for (path, text) in files {
         let path = settings.root.locate(path);
         fs::create_dir_all(path.parent().unwrap()).unwrap();
@@ -116,7 +122,7 @@ fn drop_in_image_on_the_host_network_is_no_more_open_than_the_replaced_image() {
         let all = Vec::from_iter(image.split_whitespace().chain(variables.split_whitespace()));
         let inspect =
             json!({"Path": "etcd", "Config": {"Env": all}, "HostConfig": {"NetworkMode": "host"}});
-        let mut settings = Settings::default();
+        let mut settings = MemberSettings::default();
         docker::read(&serde_json::from_value(inspect).unwrap(), &mut settings).guess(&mut settings);
         assert_eq!(settings.raw(Flag::ListenClientUrls), Some(expected), "{all:?}");
     }
@@ -180,7 +186,7 @@ fn name_of_the_image_decides_in_a_pod() {
             "env": [{"name": "ETCD_DATA_DIR", "value": "/own"}],
             "volumeMounts": [{"name": "data", "mountPath": "/bitnami/etcd"}],
         }]}});
-        let mut settings = Settings::default();
+        let mut settings = MemberSettings::default();
         pod::read(&Manifest::from_document(&document).unwrap(), &mut settings)
             .apply(&mut settings)
             .unwrap();
@@ -194,7 +200,7 @@ fn rejected_setting_keeps_the_other_flags() {
     let settings = diagnose(&variables, "etcd --name a --data-dir /data", "/data", &[]);
     assert_eq!(settings.own_data_dir(), Some("/data".into()));
     assert!(
-        matches!(&settings.rejections[..], [Rejection::Conflict { flag, .. }] if flag == "data-dir")
+        matches!(&settings.rejections[..], [RejectedSetting::Conflict { flag, .. }] if flag == "data-dir")
     );
 }
 

@@ -10,7 +10,7 @@ use super::words::{Environment, etcd_arguments, expand};
 use super::{env_file, unit_needs};
 use crate::base::text::shell::split;
 use crate::deployment::error::unreadable;
-use crate::deployment::{Error, Rejection, Root, Settings, UNKNOWN};
+use crate::deployment::{Error, MemberSettings, NodeRoot, RejectedSetting, UNKNOWN};
 
 /// An earlier directory overrides a later one.
 const DIRECTORIES: [&str; 5] = [
@@ -37,14 +37,18 @@ pub(super) fn is_unit(text: &str) -> bool {
 }
 
 /// Returns the file of an installed unit.
-pub(crate) fn find(name: &str, root: &Root) -> Option<PathBuf> {
+pub(crate) fn find(name: &str, root: &NodeRoot) -> Option<PathBuf> {
     DIRECTORIES
         .iter()
         .map(|directory| root.locate(Path::new(directory).join(name)))
         .find(|path| path.is_file())
 }
 
-pub(super) fn read(file: &Path, text: &str, settings: &mut Settings) -> Result<Launch, Error> {
+pub(super) fn read(
+    file: &Path,
+    text: &str,
+    settings: &mut MemberSettings,
+) -> Result<Launch, Error> {
     let root = settings.root.clone();
     let name = file.file_name().unwrap_or_default().to_string_lossy().into_owned();
     let mut service = Service::new();
@@ -108,7 +112,7 @@ pub(super) fn read(file: &Path, text: &str, settings: &mut Settings) -> Result<L
 }
 
 /// Returns the drop-ins in the order in which they apply.
-fn drop_ins(file: &Path, name: &str, root: &Root) -> Result<Vec<PathBuf>, Error> {
+fn drop_ins(file: &Path, name: &str, root: &NodeRoot) -> Result<Vec<PathBuf>, Error> {
     let name_d = format!("{name}.d");
     let mut directories = vec![file.with_file_name(&name_d)];
     // This machine's drop-ins do not amend a unit that was copied from elsewhere.
@@ -164,7 +168,7 @@ fn add_section(text: &str, service: &mut Service) {
 fn read_variables(
     value: &str,
     environment: &mut Environment,
-    settings: &mut Settings,
+    settings: &mut MemberSettings,
 ) -> Result<bool, Error> {
     if value.contains(UNKNOWN) || value.contains('*') {
         settings
@@ -188,7 +192,7 @@ fn read_variables(
         }
         Err(_) if value.starts_with('-') => {}
         Err(_) => {
-            settings.rejections.push(Rejection::MissingFile(path));
+            settings.rejections.push(RejectedSetting::MissingFile(path));
             return Ok(false);
         }
     }
@@ -265,7 +269,7 @@ fn specifiers(text: &str, unit: &str, host: &str) -> String {
     result
 }
 
-pub(super) fn host_name(root: &Root) -> String {
+pub(super) fn host_name(root: &NodeRoot) -> String {
     let file =
         if root.directory().is_some() { "/etc/hostname" } else { "/proc/sys/kernel/hostname" };
     let text = read_named(&root.locate(file)).unwrap_or_default();
@@ -276,7 +280,7 @@ pub(super) fn host_name(root: &Root) -> String {
         .to_owned()
 }
 
-fn user_id(user: &str, root: &Root) -> Option<u32> {
+fn user_id(user: &str, root: &NodeRoot) -> Option<u32> {
     user.parse().ok().or_else(|| {
         let users = read_named(&root.locate("/etc/passwd")).ok()?;
         let line = users.lines().find(|line| line.split(':').next() == Some(user))?;
@@ -286,7 +290,12 @@ fn user_id(user: &str, root: &Root) -> Option<u32> {
 
 /// Returns for each local group whether a local user is in it. `own` replaces the user's primary
 /// group, and `more` lists further ones.
-fn groups(user: &str, own: Option<String>, more: &str, root: &Root) -> Option<BTreeMap<u32, bool>> {
+fn groups(
+    user: &str,
+    own: Option<String>,
+    more: &str,
+    root: &NodeRoot,
+) -> Option<BTreeMap<u32, bool>> {
     let named = format!("{} {more}", own.as_deref().unwrap_or_default());
     // The IDs in a copy of a node may be those of another machine.
     if root.directory().is_some() || named.contains(UNKNOWN) {

@@ -3,18 +3,18 @@
 use super::launch::Launch;
 use super::words::etcd_arguments;
 use super::{checks, docker, pod};
-use crate::base::container::{Identity, Service, Workload};
+use crate::base::container::{EtcdService, Workload, WorkloadIdentity};
 use crate::base::excerpt::Url;
 use crate::base::text::host::{is_loopback, is_wildcard};
 use crate::client::Endpoint;
 use crate::deployment::server_config::Flag;
-use crate::deployment::server_log::{LogReader, Member, Options, Time};
-use crate::deployment::{Error, Installer, Mount, Settings, UNKNOWN, peers};
+use crate::deployment::server_log::{LogReader, LogTimeRange, LoggedMember, Time};
+use crate::deployment::{Error, Installer, MemberSettings, Mount, UNKNOWN, peers};
 
 const DEFAULT_PORT: u16 = 2379;
 
 /// Reads the settings for a diagnosis.
-pub(crate) fn load_workload(workload: &Workload) -> Result<Settings, Error> {
+pub(crate) fn load_workload(workload: &Workload) -> Result<MemberSettings, Error> {
     let (mut settings, launch) = read(workload);
     match workload {
         Workload::Container(container) => {
@@ -36,12 +36,12 @@ pub(crate) fn load_workload(workload: &Workload) -> Result<Settings, Error> {
     Ok(settings)
 }
 
-fn read(workload: &Workload) -> (Settings, Launch) {
-    let mut settings = Settings {
+fn read(workload: &Workload) -> (MemberSettings, Launch) {
+    let mut settings = MemberSettings {
         workload: Some(workload.clone()),
         state: Some(workload.state()),
         is_remote: true,
-        ..Settings::default()
+        ..MemberSettings::default()
     };
     let launch = match workload {
         Workload::Container(container) => docker::read(&container.inspect, &mut settings),
@@ -54,21 +54,21 @@ fn read(workload: &Workload) -> (Settings, Launch) {
 }
 
 /// Derives how to connect to the etcd in `workload`.
-pub(crate) fn service(workload: Workload) -> Service {
+pub(crate) fn service(workload: Workload) -> EtcdService {
     describe(&running_settings(&workload), workload)
 }
 
 /// Like [`service`], for the workload that the user named.
 ///
 /// On the host's network, a guessed port can be that of another etcd, so the log supplies it.
-pub(crate) fn target_service(workload: Workload) -> Service {
+pub(crate) fn target_service(workload: Workload) -> EtcdService {
     const FLAGS: [Flag; 3] =
         [Flag::ListenClientUrls, Flag::AdvertiseClientUrls, Flag::InitialAdvertisePeerUrls];
     let mut settings = running_settings(&workload);
     if workload.uses_host_network()
         && !settings.is_complete
         && !settings.is_known(FLAGS[0])
-        && let Some(Member { name, last_start: Some(start), .. }) = logged_member(&workload)
+        && let Some(LoggedMember { name, last_start: Some(start), .. }) = logged_member(&workload)
     {
         let logged =
             FLAGS.into_iter().filter_map(|flag| Some((flag, start.flag_value(flag.name())?)));
@@ -83,7 +83,7 @@ pub(crate) fn target_service(workload: Workload) -> Service {
     describe(&settings, workload)
 }
 
-fn running_settings(workload: &Workload) -> Settings {
+fn running_settings(workload: &Workload) -> MemberSettings {
     let (mut settings, mut launch) = read(workload);
     if let (Workload::Container(container), None) = (workload, &launch.arguments)
         && let Some(command) = container.running_command()
@@ -98,7 +98,7 @@ fn running_settings(workload: &Workload) -> Settings {
 
 /// Chooses the address, the port and the TLS name for a client. Where the settings are unknown, it
 /// uses what the workload declares, and then the usual values.
-fn describe(settings: &Settings, workload: Workload) -> Service {
+fn describe(settings: &MemberSettings, workload: Workload) -> EtcdService {
     let listener = best_listener(settings, &workload);
     let advertised = best_advertised_url(settings);
     let host = match &listener {
@@ -119,7 +119,7 @@ fn describe(settings: &Settings, workload: Workload) -> Service {
     // A setting that cannot be read may name other members.
     let is_list_unknown =
         settings.is_set(Flag::InitialCluster) && !settings.is_known(Flag::InitialCluster);
-    Service {
+    EtcdService {
         identity: identity(settings),
         listener: host,
         port: port.unwrap_or(DEFAULT_PORT),
@@ -137,7 +137,7 @@ fn describe(settings: &Settings, workload: Workload) -> Service {
 }
 
 /// Prefers a client listener that can be reached from outside, and then one with TLS.
-fn best_listener(settings: &Settings, workload: &Workload) -> Option<Endpoint> {
+fn best_listener(settings: &MemberSettings, workload: &Workload) -> Option<Endpoint> {
     // A forward arrives on the loopback interface, and a connection to a container does not.
     let is_pod = matches!(workload, Workload::Pod(_));
     let is_reachable = |host: &str| is_wildcard(host) || is_loopback(host) == is_pod;
@@ -146,19 +146,19 @@ fn best_listener(settings: &Settings, workload: &Workload) -> Option<Endpoint> {
 }
 
 /// Returns an advertised URL that names a host, and prefers one with TLS.
-fn best_advertised_url(settings: &Settings) -> Option<Endpoint> {
+fn best_advertised_url(settings: &MemberSettings) -> Option<Endpoint> {
     let names_host = |url: &Endpoint| !url.name.contains(UNKNOWN) && !is_wildcard(&url.name);
     tcp_urls(settings, Flag::AdvertiseClientUrls).filter(names_host).min_by_key(|url| !url.tls)
 }
 
 /// Returns the URLs of a flag whose port is known, even if their host is not.
-fn tcp_urls(settings: &Settings, flag: Flag) -> impl Iterator<Item = Endpoint> {
+fn tcp_urls(settings: &MemberSettings, flag: Flag) -> impl Iterator<Item = Endpoint> {
     let list = settings.values.get(&flag).into_iter().flat_map(|list| list.split(','));
     list.map(|url| Endpoint::parse(url, false)).filter(|url| url.port().is_some())
 }
 
 /// Returns the name and the client URLs that a member with these settings publishes.
-pub(crate) fn identity(settings: &Settings) -> Identity {
+pub(crate) fn identity(settings: &MemberSettings) -> WorkloadIdentity {
     let mut client_urls = settings.urls(Flag::AdvertiseClientUrls);
     // With these two settings, etcd publishes the address of its default route, if it has one.
     if client_urls == [Url::new("http://localhost:2379")]
@@ -166,12 +166,16 @@ pub(crate) fn identity(settings: &Settings) -> Identity {
     {
         client_urls.clear();
     }
-    Identity { name: settings.member_facts().name, client_urls, ..Identity::default() }
+    WorkloadIdentity {
+        name: settings.member_facts().name,
+        client_urls,
+        ..WorkloadIdentity::default()
+    }
 }
 
 /// Returns the only member whose start the log of the running process records.
-fn logged_member(workload: &Workload) -> Option<Member> {
-    let mut reader = LogReader::new(Options::new(Time::now()));
+fn logged_member(workload: &Workload) -> Option<LoggedMember> {
+    let mut reader = LogReader::new(LogTimeRange::new(Time::now()));
     reader.read(workload.name(), &workload.log_start()[..]);
     let members = reader.finish().ok()?.members.into_iter();
     let mut started = members.filter(|member| {
@@ -182,10 +186,10 @@ fn logged_member(workload: &Workload) -> Option<Member> {
     started.next().is_none().then_some(first)
 }
 
-fn logged_identity(workload: &Workload) -> Option<Identity> {
-    let Member { name, id, cluster_id, last_start, .. } = logged_member(workload)?;
+fn logged_identity(workload: &Workload) -> Option<WorkloadIdentity> {
+    let LoggedMember { name, id, cluster_id, last_start, .. } = logged_member(workload)?;
     let urls = last_start?.urls.remove(Flag::AdvertiseClientUrls.name()).unwrap_or_default();
-    Some(Identity {
+    Some(WorkloadIdentity {
         name: Some(name),
         // The log reader replaces an overlong value with a placeholder.
         client_urls: urls.into_iter().filter(|url| url.scheme().is_some()).collect(),
@@ -195,7 +199,7 @@ fn logged_identity(workload: &Workload) -> Option<Identity> {
 }
 
 /// Reads the settings for a connection. Unlike [`load_workload`], this also guesses from a script.
-pub(crate) fn connection_settings(workload: &Workload) -> Settings {
+pub(crate) fn connection_settings(workload: &Workload) -> MemberSettings {
     let (mut settings, launch) = read(workload);
     launch.guess(&mut settings);
     checks::finish(&mut settings);

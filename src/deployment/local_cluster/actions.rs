@@ -13,7 +13,7 @@ use super::data::has_data;
 use super::directory::{self, Seat, Stage};
 use super::error::Error;
 use super::flags;
-use super::member::Member;
+use super::member::LocalMember;
 use super::ports::Port;
 use super::process::State;
 use super::status::Status;
@@ -124,7 +124,7 @@ impl Supervisor {
         Ok(leader)
     }
 
-    async fn disturb(&self, member: Member, action: &Action) -> Result<(), Error> {
+    async fn disturb(&self, member: LocalMember, action: &Action) -> Result<(), Error> {
         match (action, member.alive()) {
             (Action::Isolate | Action::Heal, _) => {
                 self.store_with_isolation(&member, matches!(action, Action::Isolate));
@@ -182,7 +182,7 @@ impl Supervisor {
         if let (Err(_), Some(before)) = (&started, before) {
             // A plain `start` then brings the member back as it was.
             let current = self.member(name)?;
-            self.store(&Member { etcd: before.etcd, data_dir: before.data_dir, ..current });
+            self.store(&LocalMember { etcd: before.etcd, data_dir: before.data_dir, ..current });
         }
         started?;
         self.monitor(&member);
@@ -190,7 +190,7 @@ impl Supervisor {
     }
 
     /// Rejects flags with which the start would hang.
-    fn check_overrides(&self, member: &Member, given: &[String]) -> Result<(), Error> {
+    fn check_overrides(&self, member: &LocalMember, given: &[String]) -> Result<(), Error> {
         let refuse = |name: &str, reason| Err(Error::ManagedFlag { name: name.to_owned(), reason });
         let own_url = member.endpoint(&self.options);
         if flags::value(given, "listen-client-urls")
@@ -202,8 +202,9 @@ impl Supervisor {
             );
         }
         let path = std::fs::canonicalize(&member.data_dir).ok();
-        let uses_path =
-            |other: &Member| other.alive().is_some() && other.data_dir.canonicalize().ok() == path;
+        let uses_path = |other: &LocalMember| {
+            other.alive().is_some() && other.data_dir.canonicalize().ok() == path
+        };
         if path.is_some() && self.members().iter().any(uses_path) {
             return refuse("data-dir", "another member is running in that directory");
         }
@@ -234,7 +235,7 @@ impl Supervisor {
     }
 
     /// Takes on the member that `member add` has announced, if there is one.
-    async fn adopt(&self, name: &str) -> Result<Option<Member>, Error> {
+    async fn adopt(&self, name: &str) -> Result<Option<LocalMember>, Error> {
         // The name becomes part of two file names and of `--initial-cluster`.
         let is_plain = |byte: u8| byte.is_ascii_alphanumeric() || b"-_".contains(&byte);
         if name.is_empty() || name == "fixtures" || !name.bytes().all(is_plain) {
@@ -245,15 +246,15 @@ impl Supervisor {
         let Some(peer_url) = self.relay_added(name, &listed)? else { return Ok(None) };
         let seat =
             Seat { name: name.to_owned(), peer_url, client_port: None, data_dir: name.into() };
-        let member = Member::new(seat, port, &self.root, &self.options.etcd);
+        let member = LocalMember::new(seat, port, &self.root, &self.options.etcd);
         let member = member.map_err(Error::system("open a port"))?;
         self.store(&member);
         Ok(Some(member))
     }
 
     /// Returns the flags with which a member without data joins the running members.
-    async fn join(&self, member: &mut Member) -> Result<Vec<String>, Error> {
-        let refuse = |member: &Member, reason| Error::CannotJoin {
+    async fn join(&self, member: &mut LocalMember) -> Result<Vec<String>, Error> {
+        let refuse = |member: &LocalMember, reason| Error::CannotJoin {
             name: member.name.clone(),
             data_dir: member.data_dir.clone(),
             peer_url: member.peer_url.clone(),
@@ -266,7 +267,10 @@ impl Supervisor {
             && let Some(url) = self.relay_added(&member.name, &listed)?
         {
             member.peer_url = url;
-            self.store(&Member { peer_url: member.peer_url.clone(), ..self.member(&member.name)? });
+            self.store(&LocalMember {
+                peer_url: member.peer_url.clone(),
+                ..self.member(&member.name)?
+            });
         }
         let own = find(&member.peer_url).ok_or_else(|| refuse(member, "is not a member"))?;
         // Raft would expect this member to have the entries that it has acknowledged.
@@ -289,7 +293,7 @@ impl Supervisor {
 }
 
 /// Returns whether `action` ends a fault that `member` has.
-fn undoes(action: &Action, member: &Member) -> bool {
+fn undoes(action: &Action, member: &LocalMember) -> bool {
     match action {
         Action::Start(_) => member.alive().is_none(),
         Action::Resume => member.alive().is_some() && !member.is_running(),

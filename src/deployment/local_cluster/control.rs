@@ -11,7 +11,7 @@ use serde::{Deserialize, Serialize};
 use tokio::io::{AsyncBufReadExt as _, AsyncReadExt as _, AsyncWriteExt as _, BufReader};
 
 use super::actions::Action;
-use super::directory::Directory;
+use super::directory::ClusterDirectory;
 use super::error::Error;
 use super::status::Status;
 use super::supervisor::Supervisor;
@@ -55,7 +55,7 @@ impl ControlSocket {
     /// Listens at `path`, and links to it from the cluster's directory.
     ///
     /// A second link, next to the socket, names the directory that the socket belongs to.
-    pub(crate) fn bind(path: &Path, directory: &Directory) -> Result<Self, Error> {
+    pub(crate) fn bind(path: &Path, directory: &ClusterDirectory) -> Result<Self, Error> {
         let link = directory.root.join(LINK);
         // A killed run leaves its link behind.
         if link.is_symlink() {
@@ -115,12 +115,12 @@ async fn answer(mut stream: tokio::net::UnixStream, supervisor: Arc<Supervisor>)
 
 /// A connection to a running cluster.
 #[derive(Debug)]
-pub(crate) struct Connection {
+pub(crate) struct ControlConnection {
     stream: UnixStream,
     pub(super) root: PathBuf,
 }
 
-impl Connection {
+impl ControlConnection {
     /// Connects to the cluster that runs in the directory `root`.
     pub(crate) fn to_directory(root: &Path) -> Result<Self, Error> {
         let socket = match fs::read_link(root.join(LINK)) {

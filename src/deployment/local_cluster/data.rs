@@ -10,7 +10,7 @@ use crate::format::data_dir::layout;
 use crate::format::schema::{Bucket, Version, keys};
 use crate::inspect::{self, Database, OpenError, Opening};
 use crate::maintain::{self, InitialCluster, Restore, SEGMENT_BYTES};
-use crate::recovery::source::Source;
+use crate::recovery::source::CheckedInput;
 
 /// What a database says about the server that can open it.
 #[derive(Debug, Clone, Copy)]
@@ -66,10 +66,10 @@ pub(super) fn has_data(data_dir: &Path) -> bool {
 }
 
 /// A checked input whose version an etcd accepts.
-pub(super) struct InitialData<'a>(&'a Source);
+pub(super) struct InitialData<'a>(&'a CheckedInput);
 
 impl<'a> InitialData<'a> {
-    pub(super) fn new(source: &'a Source, etcd: &Etcd) -> Result<Self, Error> {
+    pub(super) fn new(source: &'a CheckedInput, etcd: &Etcd) -> Result<Self, Error> {
         source.with_database(&Opening::default(), Facts::read)?.check(source.path(), etcd)?;
         Ok(Self(source))
     }

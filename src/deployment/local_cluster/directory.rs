@@ -24,7 +24,7 @@ use super::{flags, ports};
 use crate::base::disk::AtomicFile;
 use crate::format::data_dir::layout;
 use crate::maintain::{InitialCluster, RestoreError};
-use crate::recovery::source::Source;
+use crate::recovery::source::CheckedInput;
 
 const DEFAULT_SIZE: usize = 3;
 const LAYOUT_FILE: &str = "cluster.json";
@@ -91,14 +91,14 @@ impl Layout {
 
 /// A locked cluster directory, with a listener on the peer URL of each member.
 #[derive(Debug)]
-pub(crate) struct Directory {
+pub(crate) struct ClusterDirectory {
     pub(super) root: PathBuf,
     pub(super) layout: Layout,
     pub(super) relays: Vec<TcpListener>,
     pub(super) lock: File,
 }
 
-impl Directory {
+impl ClusterDirectory {
     /// Opens the cluster in `root`, or plans a new one with `size` members.
     pub(crate) fn open(root: &Path, size: Option<usize>) -> Result<Self, Error> {
         if has_data(root) || root.join(layout::DATABASE_IN_MEMBER).exists() {
@@ -169,7 +169,7 @@ impl Directory {
     /// Gives each member of a new cluster a copy of `source`, which is not modified.
     pub(crate) fn load(
         &mut self,
-        source: &Source,
+        source: &CheckedInput,
         etcd: &Etcd,
         etcd_flags: &[String],
     ) -> Result<(), Error> {

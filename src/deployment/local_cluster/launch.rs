@@ -11,12 +11,12 @@ use tokio::sync::oneshot;
 
 use super::control::{self, ControlSocket};
 use super::data::has_data;
-use super::directory::{Directory, Layout, Stage};
+use super::directory::{ClusterDirectory, Layout, Stage};
 use super::error::Error;
-use super::member::Member;
+use super::member::LocalMember;
 use super::ports::Port;
 use super::status::Status;
-use super::supervisor::{self, Options, Supervisor};
+use super::supervisor::{self, ClusterOptions, Supervisor};
 use super::watchdog::Watchdog;
 
 /// How long a start waits for the first answers to clients before it polls the members instead.
@@ -26,18 +26,18 @@ const SHUTDOWN_GRACE: Duration = Duration::from_secs(3);
 
 /// A running cluster. Dropping it ends the members and waits for them.
 #[derive(Debug)]
-pub(crate) struct Cluster {
+pub(crate) struct RunningCluster {
     shutdown: Option<oneshot::Sender<()>>,
     thread: Option<JoinHandle<()>>,
 }
 
-impl Cluster {
+impl RunningCluster {
     /// Starts the members, and returns when each follows a leader and serves clients.
     ///
     /// With `keep_data`, the members finally get the time to shut down cleanly.
     pub(crate) fn start(
-        directory: Directory,
-        options: Options,
+        directory: ClusterDirectory,
+        options: ClusterOptions,
         socket: ControlSocket,
         watchdog: Arc<Watchdog>,
         keep_data: bool,
@@ -47,7 +47,7 @@ impl Cluster {
         let (shutdown, ended) = oneshot::channel();
         let (ready, outcome) = mpsc::sync_channel(1);
         let run = async move {
-            let Directory { root, layout, relays, lock } = directory;
+            let ClusterDirectory { root, layout, relays, lock } = directory;
             let supervisor = Arc::new(Supervisor::new(options, root, layout.clone(), watchdog));
             let launched = launch(&supervisor, layout, relays).await;
             let is_up = launched.is_ok();
@@ -75,7 +75,7 @@ impl Cluster {
     }
 }
 
-impl Drop for Cluster {
+impl Drop for RunningCluster {
     fn drop(&mut self) {
         drop(self.shutdown.take());
         // After a panic in the thread, the watchdog ends the members.
@@ -94,7 +94,7 @@ async fn launch(
     let ports = layout.members.iter().map(|seat| Port::assigned(first_port, &seat.name));
     let ports = ports.collect::<Result<Vec<_>, _>>()?;
     for ((seat, relay), port) in layout.members.into_iter().zip(relays).zip(ports) {
-        let member = Member::new(seat, port, &supervisor.root, &supervisor.options.etcd);
+        let member = LocalMember::new(seat, port, &supervisor.root, &supervisor.options.etcd);
         let member = member.map_err(Error::system("open a port"))?;
         supervisor.store(&member);
         supervisor.start_relay(&member.name, relay)?;
@@ -108,7 +108,7 @@ async fn launch(
     }
     let starts = supervisor.members().into_iter().map(async |mut member| {
         if is_rerun && !has_data(&member.data_dir) {
-            let Member { name, data_dir, peer_url, .. } = member;
+            let LocalMember { name, data_dir, peer_url, .. } = member;
             return Ok(Some(Error::CannotJoin {
                 name,
                 data_dir,
@@ -158,7 +158,7 @@ async fn launch(
     Ok(status)
 }
 
-async fn first_exit(members: &[Member]) -> Error {
+async fn first_exit(members: &[LocalMember]) -> Error {
     let exits = members.iter().map(|member| {
         Box::pin(async move {
             let Some(process) = &member.process else { return std::future::pending().await };
@@ -184,7 +184,7 @@ async fn shut_down(supervisor: &Supervisor, cleanly: bool) {
     // A control command that is still running may start another process during a wait.
     loop {
         let alive: Vec<_> =
-            supervisor.members().iter().filter_map(Member::alive).cloned().collect();
+            supervisor.members().iter().filter_map(LocalMember::alive).cloned().collect();
         if alive.is_empty() {
             return;
         }

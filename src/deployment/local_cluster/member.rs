@@ -12,14 +12,14 @@ use super::ports::Port;
 use super::probe;
 use super::process::{Process, State};
 use super::settle::Observation;
-use super::supervisor::Options;
+use super::supervisor::ClusterOptions;
 use crate::pb::write::Release;
 
 /// The time after which a process is assumed to have read its membership from the WAL.
 const YOUTH: Duration = Duration::from_secs(2);
 
 #[derive(Debug, Clone)]
-pub(super) struct Member {
+pub(super) struct LocalMember {
     pub(super) name: String,
     /// The advertised peer URL, on which the relay listens.
     pub(super) peer_url: String,
@@ -36,7 +36,7 @@ pub(super) struct Member {
     pub(super) process: Option<Arc<Process>>,
 }
 
-impl Member {
+impl LocalMember {
     pub(super) fn new(
         seat: Seat,
         assigned: Option<Port>,
@@ -77,7 +77,7 @@ impl Member {
         Ok(())
     }
 
-    pub(super) fn endpoint(&self, options: &Options) -> String {
+    pub(super) fn endpoint(&self, options: &ClusterOptions) -> String {
         let scheme = if options.tls.is_some() { "https" } else { "http" };
         format!("{scheme}://127.0.0.1:{}", self.client_port.number)
     }
@@ -92,7 +92,7 @@ impl Member {
     }
 
     /// Builds the command line. etcd takes the last value of a flag, so `flags` come last.
-    pub(super) fn command(&self, options: &Options, flags: &[String]) -> Command {
+    pub(super) fn command(&self, options: &ClusterOptions, flags: &[String]) -> Command {
         let endpoint = self.endpoint(options);
         let local = |port: &Port| format!("http://127.0.0.1:{}", port.number);
         let mut command = Command::new(&self.etcd.path);

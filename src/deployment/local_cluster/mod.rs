@@ -46,12 +46,14 @@ mod watchdog;
 
 pub(crate) use actions::{Action, StartOptions};
 pub(crate) use binary::Etcd;
-pub(crate) use control::{Connection, ControlSocket, Reply, Request};
-pub(crate) use directory::{Directory, LOCK_FILE, OWN_FILES, PID_FILE, STAGING_DIRECTORY, lock};
+pub(crate) use control::{ControlConnection, ControlSocket, Reply, Request};
+pub(crate) use directory::{
+    ClusterDirectory, LOCK_FILE, OWN_FILES, PID_FILE, STAGING_DIRECTORY, lock,
+};
 pub(crate) use error::Error;
-pub(crate) use launch::Cluster;
+pub(crate) use launch::RunningCluster;
 pub(crate) use process::reset_inherited_state;
-pub(crate) use registry::Registry;
+pub(crate) use registry::ClusterRegistry;
 pub(crate) use status::{MemberStatus, Status};
-pub(crate) use supervisor::Options;
+pub(crate) use supervisor::ClusterOptions;
 pub(crate) use watchdog::Watchdog;

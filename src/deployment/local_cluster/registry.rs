@@ -10,16 +10,16 @@ use std::io;
 use std::os::unix::fs::{DirBuilderExt as _, MetadataExt as _};
 use std::path::{Path, PathBuf};
 
-use super::control::Connection;
+use super::control::ControlConnection;
 use super::error::Error;
 
 /// A socket path may have 103 bytes on macOS. This leaves room for the names below the parent.
 const MAX_PARENT_BYTES: usize = 60;
 
 #[derive(Debug)]
-pub(crate) struct Registry(PathBuf);
+pub(crate) struct ClusterRegistry(PathBuf);
 
-impl Registry {
+impl ClusterRegistry {
     /// Opens the registry in the first of `parents` that can hold it, or else in `/tmp`.
     pub(crate) fn open(parents: impl IntoIterator<Item = PathBuf>) -> Result<Self, Error> {
         let user = rustix::process::geteuid().as_raw();
@@ -52,10 +52,11 @@ impl Registry {
     }
 
     /// Connects to the only running cluster. Fails if there are several.
-    pub(crate) fn connect_to_only(&self) -> Result<Connection, Error> {
+    pub(crate) fn connect_to_only(&self) -> Result<ControlConnection, Error> {
         let mut running = Vec::new();
         for entry in fs::read_dir(&self.0).map_err(Error::at(&self.0))? {
-            running.extend(Connection::to_entry(&entry.map_err(Error::at(&self.0))?.path())?);
+            running
+                .extend(ControlConnection::to_entry(&entry.map_err(Error::at(&self.0))?.path())?);
         }
         if running.len() > 1 {
             let mut roots: Vec<_> = running.into_iter().map(|cluster| cluster.root).collect();

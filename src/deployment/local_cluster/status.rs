@@ -4,7 +4,7 @@ use std::path::PathBuf;
 
 use serde::{Deserialize, Serialize};
 
-use super::member::Member;
+use super::member::LocalMember;
 use super::process::State;
 use super::settle::Observation;
 use super::supervisor::Supervisor;
@@ -38,7 +38,10 @@ pub(crate) struct MemberStatus {
 }
 
 impl Status {
-    pub(super) fn new(supervisor: &Supervisor, state: &[(Member, Option<Observation>)]) -> Self {
+    pub(super) fn new(
+        supervisor: &Supervisor,
+        state: &[(LocalMember, Option<Observation>)],
+    ) -> Self {
         let all: Vec<_> = state.iter().filter_map(|(_, seen)| seen.clone()).collect();
         let leader = all.iter().find(|seen| seen.metrics.is_leader && seen.has_quorum(&all));
         Self {
@@ -59,7 +62,11 @@ impl Status {
     }
 }
 
-fn describe(supervisor: &Supervisor, member: &Member, seen: Option<&Observation>) -> MemberStatus {
+fn describe(
+    supervisor: &Supervisor,
+    member: &LocalMember,
+    seen: Option<&Observation>,
+) -> MemberStatus {
     let process = member.process.as_deref();
     let exited = process.filter(|process| process.has_ended() && !process.was_told_to_end());
     let state = if exited.is_some() {

@@ -15,7 +15,7 @@ use super::binary::Etcd;
 use super::data::Facts;
 use super::directory::{Layout, Stage};
 use super::error::Error;
-use super::member::Member;
+use super::member::LocalMember;
 use super::process::Process;
 use super::relay::{self, Route, Routes};
 use super::settle::{Observation, Settling};
@@ -34,7 +34,7 @@ const SETTLE_POLL: Duration = Duration::from_millis(50);
 const MAX_PORT_ATTEMPTS: usize = 5;
 
 /// The settings that all members share.
-pub(crate) struct Options {
+pub(crate) struct ClusterOptions {
     pub(crate) etcd: Etcd,
     pub(crate) flags: Vec<String>,
     /// The client port of `m0`, if the user chose it.
@@ -48,20 +48,20 @@ pub(crate) struct Options {
 }
 
 pub(super) struct Supervisor {
-    pub(super) options: Options,
+    pub(super) options: ClusterOptions,
     pub(super) root: PathBuf,
     pub(super) watchdog: Arc<Watchdog>,
     /// Held while a control command changes a member. It holds the members that `leader` has
     /// named, oldest first.
     pub(super) turn: tokio::sync::Mutex<Vec<String>>,
     layout: Layout,
-    members: Mutex<Vec<Member>>,
+    members: Mutex<Vec<LocalMember>>,
     routes: watch::Sender<Routes>,
 }
 
 impl Supervisor {
     pub(super) fn new(
-        options: Options,
+        options: ClusterOptions,
         root: PathBuf,
         layout: Layout,
         watchdog: Arc<Watchdog>,
@@ -77,15 +77,15 @@ impl Supervisor {
         }
     }
 
-    fn lock(&self) -> MutexGuard<'_, Vec<Member>> {
+    fn lock(&self) -> MutexGuard<'_, Vec<LocalMember>> {
         self.members.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    pub(super) fn members(&self) -> Vec<Member> {
+    pub(super) fn members(&self) -> Vec<LocalMember> {
         self.lock().clone()
     }
 
-    pub(super) fn member(&self, name: &str) -> Result<Member, Error> {
+    pub(super) fn member(&self, name: &str) -> Result<LocalMember, Error> {
         let members = self.lock();
         members.iter().find(|member| member.name == name).cloned().ok_or_else(|| {
             let known = members.iter().map(|member| member.name.clone()).collect();
@@ -95,14 +95,14 @@ impl Supervisor {
 
     /// Adds or replaces a member. A `heal` may have run since the caller read it, so the stored
     /// isolation stays.
-    pub(super) fn store(&self, member: &Member) {
+    pub(super) fn store(&self, member: &LocalMember) {
         let isolated = self.member(&member.name).map_or(member.isolated, |known| known.isolated);
         self.store_with_isolation(member, isolated);
     }
 
     /// Adds or replaces a member, and tells the relays.
-    pub(super) fn store_with_isolation(&self, member: &Member, isolated: bool) {
-        let member = &Member { isolated, ..member.clone() };
+    pub(super) fn store_with_isolation(&self, member: &LocalMember, isolated: bool) {
+        let member = &LocalMember { isolated, ..member.clone() };
         // A new member asks each peer for the membership before it serves its own. Members that start
         // together would wait a second for each other, so the relay refuses until the ID is known.
         let port = member.id.map(|_| member.peer_port.number);
@@ -142,7 +142,7 @@ impl Supervisor {
     /// and its paths are relative to `directory`.
     pub(super) async fn start_process(
         &self,
-        member: &mut Member,
+        member: &mut LocalMember,
         membership: &[String],
         extra: &[String],
         directory: Option<&Path>,
@@ -177,7 +177,7 @@ impl Supervisor {
     }
 
     /// Reports the member's current process if it ends without being told to.
-    pub(super) fn monitor(&self, member: &Member) {
+    pub(super) fn monitor(&self, member: &LocalMember) {
         let Some(process) = member.process.clone() else { return };
         let name = member.name.clone();
         let report = self.options.report;
@@ -190,7 +190,7 @@ impl Supervisor {
     }
 
     /// Returns whether the member's process has answered a client. Waits for at most `patience`.
-    pub(super) async fn serves(&self, member: &Member, patience: Duration) -> bool {
+    pub(super) async fn serves(&self, member: &LocalMember, patience: Duration) -> bool {
         let Some(process) = member.alive() else { return false };
         let tls = self.options.tls.as_ref().map_or_else(Tls::default, |files| Tls {
             ca: Some(files.ca.clone()),
@@ -205,14 +205,14 @@ impl Supervisor {
     }
 
     /// Returns each member, with what it reports if it answers.
-    pub(super) async fn observe(&self) -> Vec<(Member, Option<Observation>)> {
+    pub(super) async fn observe(&self) -> Vec<(LocalMember, Option<Observation>)> {
         let members = self.members();
-        let observations = join_all(members.iter().map(Member::observe)).await;
+        let observations = join_all(members.iter().map(LocalMember::observe)).await;
         members.into_iter().zip(observations).collect()
     }
 
     /// Waits until the cluster has [settled](super::settle), and returns that state.
-    pub(super) async fn settle(&self) -> Result<Vec<(Member, Option<Observation>)>, Error> {
+    pub(super) async fn settle(&self) -> Result<Vec<(LocalMember, Option<Observation>)>, Error> {
         let deadline = Instant::now() + SETTLE_TIMEOUT;
         let mut settling = Settling::default();
         loop {
@@ -227,7 +227,7 @@ impl Supervisor {
 
     async fn pending(
         &self,
-        state: &[(Member, Option<Observation>)],
+        state: &[(LocalMember, Option<Observation>)],
         settling: &mut Settling,
     ) -> Option<String> {
         let silent = state.iter().find(|(member, seen)| member.is_running() && seen.is_none());
@@ -249,7 +249,7 @@ impl Supervisor {
 }
 
 /// Fails if the member's data is too new for its etcd.
-fn check_version(member: &Member, flags: &[String]) -> Result<(), Error> {
+fn check_version(member: &LocalMember, flags: &[String]) -> Result<(), Error> {
     // With this flag, etcd 3.4 joins a cluster of version 3.5.
     if flags::is_given(flags, "next-cluster-version-compatible") {
         return Ok(());
@@ -260,7 +260,7 @@ fn check_version(member: &Member, flags: &[String]) -> Result<(), Error> {
 }
 
 /// Waits until the member reports its ID. Returns `None` if the process ends first.
-async fn wait_for_id(member: &Member, process: &Process) -> Result<Option<u64>, Error> {
+async fn wait_for_id(member: &LocalMember, process: &Process) -> Result<Option<u64>, Error> {
     let answer = async {
         loop {
             if let Some(metrics) = probe::metrics(member.metrics_port.number).await {

@@ -5,7 +5,7 @@
 
 use serde_json::Value;
 
-use super::{Flag, Values};
+use super::{Flag, FlagValues};
 
 pub(crate) const ACCESS_LISTS: [Flag; 5] = [
     Flag::ClientCrlFile,
@@ -24,7 +24,7 @@ const NAME_PARTS: [(&str, Flag); 4] = [
 ];
 
 /// Whether `applied` could admit a client that the `ignored` entries of `flag` would reject.
-pub(crate) fn is_lost(applied: &Values, flag: Flag, ignored: &[impl AsRef<str>]) -> bool {
+pub(crate) fn is_lost(applied: &FlagValues, flag: Flag, ignored: &[impl AsRef<str>]) -> bool {
     let has = |entry: &str| ignored.iter().any(|each| each.as_ref() == entry);
     if ignored.is_empty() || matches!(flag, Flag::Cors | Flag::HostWhitelist) && has("*") {
         return false;
@@ -36,7 +36,7 @@ pub(crate) fn is_lost(applied: &Values, flag: Flag, ignored: &[impl AsRef<str>])
 }
 
 /// Like [`is_lost`], for the comma-separated value of a flag or a variable.
-pub(crate) fn is_text_lost(applied: &Values, flag: Flag, text: &str) -> bool {
+pub(crate) fn is_text_lost(applied: &FlagValues, flag: Flag, text: &str) -> bool {
     let text = text.trim().trim_matches(['"', '\'']);
     is_lost(applied, flag, &text.split_terminator(',').map(str::trim).collect::<Vec<_>>())
 }
@@ -44,7 +44,7 @@ pub(crate) fn is_text_lost(applied: &Values, flag: Flag, text: &str) -> bool {
 /// Whether an unknown config key, or a key below it, holds an access list that is not applied.
 ///
 /// An unknown key may only define a YAML anchor, which a known key then uses.
-pub(crate) fn holds_lost_list(applied: &Values, key: &str, value: &Value) -> bool {
+pub(crate) fn holds_lost_list(applied: &FlagValues, key: &str, value: &Value) -> bool {
     let letters = key.to_lowercase().replace(['-', '_'], "");
     if letters.starts_with("peer") {
         return false;

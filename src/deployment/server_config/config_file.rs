@@ -12,7 +12,7 @@ use serde_saphyr::{DuplicateKeyPolicy, Spanned};
 use super::access_lists::{ACCESS_LISTS, holds_lost_list, is_lost};
 use super::ignored::flag_in_key;
 use super::legacy::{self, Legacy};
-use super::{Flag, FlagDialect, Kind, Support, Values, closest, file_keys};
+use super::{Flag, FlagDialect, FlagKind, FlagSupport, FlagValues, closest, file_keys};
 use crate::base::go;
 use crate::base::go::flags::quoted;
 
@@ -59,7 +59,8 @@ pub(crate) fn document(text: &str) -> Result<Value, String> {
 /// Returns the flags that a real etcd takes from a file.
 pub(crate) fn etcd_settings(document: &Value) -> Vec<(Flag, &Value)> {
     let flags = Flag::all().filter(|flag| {
-        !matches!(flag.support(), Support::Own | Support::Obsolete) && !FLAG_ONLY.contains(flag)
+        !matches!(flag.support(), FlagSupport::Own | FlagSupport::Obsolete)
+            && !FLAG_ONLY.contains(flag)
     });
     flags.filter_map(|flag| Some((flag, etcd_value(document, flag)?))).collect()
 }
@@ -83,8 +84,8 @@ pub(crate) fn etcd_key(flag: Flag) -> &'static str {
 /// Returns a setting as one line of a config file.
 pub(super) fn line_for(flag: Flag, value: &str) -> String {
     let value = match (flag.kind(), go::flags::boolean(value.as_bytes())) {
-        (Kind::Bool, Ok(is_on)) => Value::from(is_on),
-        (Kind::List, _) => value.split(',').collect(),
+        (FlagKind::Bool, Ok(is_on)) => Value::from(is_on),
+        (FlagKind::List, _) => value.split(',').collect(),
         _ => value.into(),
     };
     match etcd_key(flag).split_once('.') {
@@ -104,7 +105,7 @@ fn meant_settings(key: &str, value: &Value) -> Vec<(Flag, String)> {
             return section.iter().flat_map(|(key, value)| meant_settings(key, value)).collect();
         }
         Value::Bool(is_on) => Some(is_on.to_string()),
-        _ => flag_text(Kind::List, value),
+        _ => flag_text(FlagKind::List, value),
     };
     let name = key.rsplit('.').next().unwrap_or(&key);
     let meant = closest(name, Flag::all().map(Flag::name))
@@ -133,9 +134,9 @@ fn yaml<T: serde::de::DeserializeOwned>(
 ///
 /// # Errors
 /// The text cannot be parsed, or a known key has an invalid value.
-pub(crate) fn parse(name: &str, text: &str, dialect: FlagDialect) -> Result<Values, String> {
+pub(crate) fn parse(name: &str, text: &str, dialect: FlagDialect) -> Result<FlagValues, String> {
     if text.trim().is_empty() {
-        return Ok(Values::new(dialect));
+        return Ok(FlagValues::new(dialect));
     }
     let root = match yaml(text, DuplicateKeyPolicy::LastWins) {
         Ok(Value::Object(root)) => root,
@@ -146,7 +147,7 @@ pub(crate) fn parse(name: &str, text: &str, dialect: FlagDialect) -> Result<Valu
         Err(error) => return Err(format!("{name}: {error}")),
     };
     let spans = yaml(text, DuplicateKeyPolicy::LastWins).unwrap_or_default();
-    let mut reader = Reader { name, spans, values: Values::new(dialect), ..Reader::default() };
+    let mut reader = Reader { name, spans, values: FlagValues::new(dialect), ..Reader::default() };
     reader.section("", &root)?;
     for mismatch in file_keys::mismatches(&Value::Object(root)) {
         let source = reader.source(&mismatch.key);
@@ -211,7 +212,7 @@ struct Reader<'a> {
     name: &'a str,
     /// The position of each top-level value.
     spans: BTreeMap<String, Spanned<Value>>,
-    values: Values,
+    values: FlagValues,
     unknown: Vec<UnknownKey>,
 }
 
@@ -246,7 +247,9 @@ impl Reader<'_> {
         let nested = NESTED_KEYS.iter().find(|(nested, _)| nested.eq_ignore_ascii_case(&key));
         let flag = nested.map(|(_, flag)| *flag).or_else(|| Flag::from_name(&key));
         match (flag, legacy::find(&key)) {
-            (Some(flag), _) if flag.support() == Support::Obsolete || FLAG_ONLY.contains(&flag) => {
+            (Some(flag), _)
+                if flag.support() == FlagSupport::Obsolete || FLAG_ONLY.contains(&flag) =>
+            {
                 self.values.notes.push(format!("{source} has no effect"));
             }
             // As in etcd, an empty Go field is unset.
@@ -303,7 +306,7 @@ impl Reader<'_> {
 
     fn set(&mut self, source: &str, flag: Flag, value: &Value) -> Result<(), String> {
         let kind = if flag == Flag::AutoCompactionRetention && value.is_number() {
-            Kind::Int
+            FlagKind::Int
         } else {
             flag.kind()
         };
@@ -313,13 +316,14 @@ impl Reader<'_> {
         if text.is_empty() {
             return Ok(());
         }
-        if kind == Kind::Duration && value.as_u64().is_some_and(|n| (1..1_000_000).contains(&n)) {
+        if kind == FlagKind::Duration && value.as_u64().is_some_and(|n| (1..1_000_000).contains(&n))
+        {
             self.values.warn(format!(
                 "{source} is {value} nanoseconds; for {value}s, write {value}000000000"
             ));
         }
         self.values.set(flag, &text).map_err(|error| match kind {
-            Kind::Urls | Kind::Origins | Kind::Gates => {
+            FlagKind::Urls | FlagKind::Origins | FlagKind::Gates => {
                 format!("{source} has the invalid value {}: {error}", quoted(text.as_bytes()))
             }
             _ => mismatch(),
@@ -375,18 +379,23 @@ fn suggest(key: &str) -> Option<String> {
 ///
 /// A number or a boolean is not taken as a string, because YAML has lost its spelling: `name: 010`
 /// would become "8".
-pub(crate) fn flag_text(kind: Kind, value: &Value) -> Option<String> {
+pub(crate) fn flag_text(kind: FlagKind, value: &Value) -> Option<String> {
     match (value, kind) {
-        (Value::String(text), Kind::Duration) if go::flags::int(text.as_bytes(), 10).is_ok() => {
+        (Value::String(text), FlagKind::Duration)
+            if go::flags::int(text.as_bytes(), 10).is_ok() =>
+        {
             Some(format!("{text}ns"))
         }
         (Value::String(text), _) => Some(text.clone()),
-        (Value::Bool(value), Kind::Bool) => Some(value.to_string()),
-        (Value::Number(number), Kind::Duration) => Some(integer(number)? + "ns"),
-        (Value::Number(number), Kind::Int | Kind::Uint | Kind::Uint32) => integer(number),
-        (Value::Array(items), Kind::List | Kind::Urls | Kind::Origins | Kind::Gates) => {
-            Some(items.iter().map(Value::as_str).collect::<Option<Vec<_>>>()?.join(","))
+        (Value::Bool(value), FlagKind::Bool) => Some(value.to_string()),
+        (Value::Number(number), FlagKind::Duration) => Some(integer(number)? + "ns"),
+        (Value::Number(number), FlagKind::Int | FlagKind::Uint | FlagKind::Uint32) => {
+            integer(number)
         }
+        (
+            Value::Array(items),
+            FlagKind::List | FlagKind::Urls | FlagKind::Origins | FlagKind::Gates,
+        ) => Some(items.iter().map(Value::as_str).collect::<Option<Vec<_>>>()?.join(",")),
         _ => None,
     }
 }
@@ -399,16 +408,18 @@ pub(super) fn integer(number: &Number) -> Option<String> {
     number.as_f64().filter(|float| float.fract() == 0.0).map(|float| format!("{float:.0}"))
 }
 
-pub(crate) fn expected(kind: Kind) -> &'static str {
+pub(crate) fn expected(kind: FlagKind) -> &'static str {
     match kind {
-        Kind::Bool => "true or false",
-        Kind::Int => "an integer",
-        Kind::Uint => "a non-negative integer",
-        Kind::Uint32 => "an integer from 0 to 4294967295",
-        Kind::Duration => "a duration such as 10s, or nanoseconds",
-        Kind::State => "new or existing",
-        Kind::List | Kind::Urls | Kind::Origins | Kind::Gates => "a string or a list of strings",
-        Kind::Text | Kind::Fallback | Kind::Stages => "a quoted string",
+        FlagKind::Bool => "true or false",
+        FlagKind::Int => "an integer",
+        FlagKind::Uint => "a non-negative integer",
+        FlagKind::Uint32 => "an integer from 0 to 4294967295",
+        FlagKind::Duration => "a duration such as 10s, or nanoseconds",
+        FlagKind::State => "new or existing",
+        FlagKind::List | FlagKind::Urls | FlagKind::Origins | FlagKind::Gates => {
+            "a string or a list of strings"
+        }
+        FlagKind::Text | FlagKind::Fallback | FlagKind::Stages => "a quoted string",
     }
 }
 

@@ -3,8 +3,8 @@
 use std::ffi::OsString;
 use std::os::unix::ffi::OsStrExt as _;
 
-use super::ignored::{Ignored, flag_in_variable, harm};
-use super::{Flag, Support, Values, legacy};
+use super::ignored::{IgnoredSetting, flag_in_variable, harm};
+use super::{Flag, FlagSupport, FlagValues, legacy};
 use crate::base::go::flags::quoted;
 
 const PREFIX: &str = "ETCD_";
@@ -30,7 +30,7 @@ pub(crate) fn flag_name(name: &str) -> String {
 
 /// Our own flags have no `ETCD_` variable: Kubernetes sets `ETCD_PORT` for a service named etcd.
 pub(crate) fn etcd_flag(name: &str) -> Option<Flag> {
-    Flag::from_name(name).filter(|flag| flag.support() != Support::Own)
+    Flag::from_name(name).filter(|flag| flag.support() != FlagSupport::Own)
 }
 
 /// Adds the settings in `environment` to `values`.
@@ -38,7 +38,7 @@ pub(crate) fn etcd_flag(name: &str) -> Option<Flag> {
 /// # Errors
 /// A value is invalid, or a flag and its variable are both set. The messages are etcd's.
 pub(crate) fn read(
-    values: &mut Values,
+    values: &mut FlagValues,
     environment: impl IntoIterator<Item = (OsString, OsString)>,
 ) -> Result<(), String> {
     let mut variables: Vec<_> = (environment.into_iter())
@@ -75,19 +75,19 @@ pub(crate) fn read(
 }
 
 /// Call this for an unknown variable, after all settings have been read.
-pub(super) fn note_misspelling(values: &mut Values, name: &str, value: &str) {
+pub(super) fn note_misspelling(values: &mut FlagValues, name: &str, value: &str) {
     let Some(flag) = flag_in_variable(name) else { return };
     let correct = match flag.support() {
-        Support::Own => format!("--{flag}"),
+        FlagSupport::Own => format!("--{flag}"),
         _ => variable(flag.name()),
     };
     let text = format!("{name} is not a known variable; did you mean {correct}?");
-    let found = harm(values, flag, value).map(|harm| Ignored { text, harm });
+    let found = harm(values, flag, value).map(|harm| IgnoredSetting { text, harm });
     values.misspelled_variables.extend(found);
 }
 
-fn set(values: &mut Values, name: &str, flag: Flag, raw: &[u8]) -> Result<(), String> {
-    if flag.support() == Support::Obsolete {
+fn set(values: &mut FlagValues, name: &str, flag: Flag, raw: &[u8]) -> Result<(), String> {
+    if flag.support() == FlagSupport::Obsolete {
         return Ok(());
     }
     let invalid = |error| format!("invalid value {} for {name}: {error}", quoted(raw));
@@ -118,8 +118,8 @@ fn describe_unknown(name: &str, value: &[u8]) -> (String, &'static str) {
 mod tests {
     use super::*;
 
-    fn load(line: &str, pairs: &[(&str, &str)]) -> Result<Values, String> {
-        let mut values = Values::from_line(line);
+    fn load(line: &str, pairs: &[(&str, &str)]) -> Result<FlagValues, String> {
+        let mut values = FlagValues::from_line(line);
         read(&mut values, pairs.iter().map(|(name, value)| (name.into(), value.into())))?;
         Ok(values)
     }

@@ -139,14 +139,14 @@ const NOT_NULL_IN_3_6: [&str; 7] = [
 ];
 
 /// A key that makes etcd reject the file. It does not hold the value, which can be a secret.
-pub(crate) struct Mismatch {
+pub(crate) struct TypeMismatch {
     /// The key as the file spells it, after the names of its sections.
     pub(crate) key: String,
     pub(crate) expected: &'static str,
     pub(crate) releases: Releases,
 }
 
-impl Mismatch {
+impl TypeMismatch {
     /// Continues a sentence that starts with the key.
     pub(crate) fn explain(&self) -> String {
         format!("must be {}, or etcd rejects the file{}", self.expected, self.releases.note())
@@ -154,13 +154,13 @@ impl Mismatch {
 }
 
 /// Returns the keys of a config file that some release of etcd rejects.
-pub(crate) fn mismatches(document: &Value) -> Vec<Mismatch> {
+pub(crate) fn mismatches(document: &Value) -> Vec<TypeMismatch> {
     let mut found = Vec::new();
     check_section("", document, &mut found);
     for key in document.as_object().into_iter().flat_map(|keys| keys.keys()) {
         if has_successor(key, document) {
             let expected = "set without its successor, which the file also has";
-            found.push(Mismatch { key: key.clone(), expected, releases: V3_6.before(7) });
+            found.push(TypeMismatch { key: key.clone(), expected, releases: V3_6.before(7) });
         }
     }
     found
@@ -183,7 +183,7 @@ fn has_successor(key: &str, document: &Value) -> bool {
     }
 }
 
-fn check_section(prefix: &str, section: &Value, found: &mut Vec<Mismatch>) {
+fn check_section(prefix: &str, section: &Value, found: &mut Vec<TypeMismatch>) {
     for (name, value) in section.as_object().into_iter().flatten() {
         // To etcd, a dot is a part of the name.
         if name.contains('.') {
@@ -192,9 +192,9 @@ fn check_section(prefix: &str, section: &Value, found: &mut Vec<Mismatch>) {
         let key = format!("{prefix}{name}");
         let Some((releases, wanted)) = find(&key) else { continue };
         if !wanted.accepts(value) {
-            found.push(Mismatch { key, expected: wanted.describe(value), releases });
+            found.push(TypeMismatch { key, expected: wanted.describe(value), releases });
         } else if let Some(releases) = needs_value(&key, value) {
-            found.push(Mismatch { key, expected: "removed or given a value", releases });
+            found.push(TypeMismatch { key, expected: "removed or given a value", releases });
         } else if wanted == Type::Section {
             check_section(&format!("{key}."), value, found);
         }

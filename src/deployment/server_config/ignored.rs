@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 
 use super::image::default_data_dir;
 use super::rules::{bind_ip, is_tcp};
-use super::{Flag, Property, Values};
+use super::{Flag, FlagValues, Property};
 use crate::base::go;
 
 /// Parts of a name in any spelling, and the flags that they suggest.
@@ -27,14 +27,14 @@ const NAME_PARTS: [(&str, Flag); 11] = [
 
 /// A setting without effect. The text says how to correct it.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) struct Ignored {
+pub(crate) struct IgnoredSetting {
     pub(crate) text: String,
-    pub(crate) harm: Harm,
+    pub(crate) harm: IgnoredHarm,
 }
 
 /// When ignoring a setting does harm.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) enum Harm {
+pub(crate) enum IgnoredHarm {
     Always,
     /// The server would create a store.
     NewStore,
@@ -43,34 +43,34 @@ pub(crate) enum Harm {
 }
 
 /// Returns the harm of serving with `applied`, although the user has also given `flag` this value.
-pub(crate) fn harm(applied: &Values, flag: Flag, value: &str) -> Option<Harm> {
+pub(crate) fn harm(applied: &FlagValues, flag: Flag, value: &str) -> Option<IgnoredHarm> {
     let own = applied.text(flag);
     if value.is_empty() || value == own {
         return None;
     }
     let other_directory = |path: PathBuf| {
-        (!is_same_path(&path, &applied.data_dir())).then_some(Harm::OtherDirectory(path))
+        (!is_same_path(&path, &applied.data_dir())).then_some(IgnoredHarm::OtherDirectory(path))
     };
     match flag {
         Flag::DataDir => other_directory(value.into()),
         Flag::Name if !applied.is_set(Flag::DataDir) && !applied.is_temporary() => {
             other_directory(default_data_dir(value).into())
         }
-        Flag::InitialClusterState => (value == "existing").then_some(Harm::NewStore),
-        Flag::ListenClientUrls => (exposure(own) > exposure(value)).then_some(Harm::Always),
+        Flag::InitialClusterState => (value == "existing").then_some(IgnoredHarm::NewStore),
+        Flag::ListenClientUrls => (exposure(own) > exposure(value)).then_some(IgnoredHarm::Always),
         _ => harm_to_source_or_protection(flag, value, own),
     }
 }
 
 /// Returns the harm of using `own` instead of `value`. Two spellings of one path are equal.
-fn harm_to_source_or_protection(flag: Flag, value: &str, own: &str) -> Option<Harm> {
+fn harm_to_source_or_protection(flag: Flag, value: &str, own: &str) -> Option<IgnoredHarm> {
     if is_same_path(own.as_ref(), value.as_ref()) {
         return None;
     }
     match flag {
-        Flag::WalDir | Flag::Seed => Some(Harm::NewStore),
-        Flag::From => Some(Harm::Always),
-        _ => loses_protection(flag, value, own).then_some(Harm::Always),
+        Flag::WalDir | Flag::Seed => Some(IgnoredHarm::NewStore),
+        Flag::From => Some(IgnoredHarm::Always),
+        _ => loses_protection(flag, value, own).then_some(IgnoredHarm::Always),
     }
 }
 
@@ -136,26 +136,26 @@ mod tests {
 
     #[test]
     fn only_a_lost_directory_or_protection_is_a_harm() {
-        let directory = |path: &str| Some(Harm::OtherDirectory(path.into()));
+        let directory = |path: &str| Some(IgnoredHarm::OtherDirectory(path.into()));
         for (applied, flag, value, expected) in [
             ("", Flag::DataDir, "d", directory("d")),
             ("", Flag::DataDir, "./default.etcd", None),
             ("--data-dir=d", Flag::DataDir, "./d/", None),
             ("", Flag::Name, "a", directory("a.etcd")),
             ("--data-dir=d", Flag::Name, "a", None),
-            ("", Flag::WalDir, "w", Some(Harm::NewStore)),
-            ("", Flag::ClientCertAuth, "1", Some(Harm::Always)),
+            ("", Flag::WalDir, "w", Some(IgnoredHarm::NewStore)),
+            ("", Flag::ClientCertAuth, "1", Some(IgnoredHarm::Always)),
             ("--client-cert-auth", Flag::ClientCertAuth, "1", None),
             ("--client-cert-auth", Flag::ClientCertAuth, "0", None),
-            ("--cert-file=a", Flag::CertFile, "b", Some(Harm::Always)),
+            ("--cert-file=a", Flag::CertFile, "b", Some(IgnoredHarm::Always)),
             ("--cert-file=a", Flag::CertFile, "./a", None),
             ("", Flag::CertFile, "", None),
             ("", Flag::PeerCertFile, "a", None),
             ("", Flag::MaxWals, "1", None),
-            ("", Flag::ListenClientUrls, "https://127.0.0.1:1", Some(Harm::Always)),
+            ("", Flag::ListenClientUrls, "https://127.0.0.1:1", Some(IgnoredHarm::Always)),
             ("", Flag::ListenClientUrls, "http://0.0.0.0:1", None),
         ] {
-            let found = harm(&Values::from_line(applied), flag, value);
+            let found = harm(&FlagValues::from_line(applied), flag, value);
             assert_eq!(found, expected, "{applied}: {flag}={value}");
         }
     }

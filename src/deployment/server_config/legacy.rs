@@ -3,8 +3,8 @@
 //! `ekd` serves the data directories of those versions, so it also takes their command lines.
 
 use super::rules::LOG_LEVELS;
-use super::table::{Flag, Kind, Support};
-use super::values::Values;
+use super::table::{Flag, FlagKind, FlagSupport};
+use super::values::FlagValues;
 use crate::base::go;
 
 /// Flags that only lost their `experimental-` prefix, in etcd 3.6.
@@ -38,7 +38,7 @@ pub(crate) enum Legacy {
     Debug,
     /// `--enable-v2`.
     V2,
-    Removed(Kind),
+    Removed(FlagKind),
     /// Needs other members, unless it has this value.
     Clustered(&'static str),
 }
@@ -80,8 +80,8 @@ fn history(name: &str) -> Option<(i64, Legacy)> {
         "debug" => (5, Legacy::Debug),
         "experimental-backend-bbolt-freelist-type" => (5, Renamed(Flag::BackendBboltFreelistType)),
         "log-output" => (5, Renamed(Flag::LogOutputs)),
-        "log-package-levels" => (5, Removed(Kind::Text)),
-        "next-cluster-version-compatible" => (5, Removed(Kind::Bool)),
+        "log-package-levels" => (5, Removed(FlagKind::Text)),
+        "next-cluster-version-compatible" => (5, Removed(FlagKind::Bool)),
         "enable-v2" => (6, Legacy::V2),
         "proxy" => (6, Clustered("off")),
         "experimental-enable-v2v3"
@@ -89,12 +89,14 @@ fn history(name: &str) -> Option<(i64, Legacy)> {
         | "proxy-failure-wait"
         | "proxy-read-timeout"
         | "proxy-refresh-interval"
-        | "proxy-write-timeout" => (6, Removed(Kind::Text)),
+        | "proxy-write-timeout" => (6, Removed(FlagKind::Text)),
         "discovery" => (7, Clustered("")),
-        "discovery-proxy" | "experimental-wait-cluster-ready-timeout" => (7, Removed(Kind::Text)),
+        "discovery-proxy" | "experimental-wait-cluster-ready-timeout" => {
+            (7, Removed(FlagKind::Text))
+        }
         "experimental-compact-hash-check-enabled" => (7, Gate("CompactHashCheck")),
         "experimental-enable-lease-checkpoint" => (7, Gate("LeaseCheckpoint")),
-        "experimental-enable-lease-checkpoint-persist" => (7, Removed(Kind::Bool)),
+        "experimental-enable-lease-checkpoint-persist" => (7, Removed(FlagKind::Bool)),
         "experimental-initial-corrupt-check" => (7, Gate("InitialCorruptCheck")),
         "experimental-set-member-localaddr" => (7, Gate("SetMemberLocalAddr")),
         "experimental-stop-grpc-service-on-defrag" => (7, Gate("StopGRPCServiceOnDefrag")),
@@ -154,19 +156,19 @@ pub(crate) fn is_new_in_3_6(flag: Flag) -> bool {
 }
 
 impl Legacy {
-    pub(crate) fn kind(self) -> Kind {
+    pub(crate) fn kind(self) -> FlagKind {
         match self {
             Self::Renamed(flag) => flag.kind(),
-            Self::Gate(_) | Self::Debug | Self::V2 => Kind::Bool,
+            Self::Gate(_) | Self::Debug | Self::V2 => FlagKind::Bool,
             Self::Removed(kind) => kind,
-            Self::Clustered(_) => Kind::Text,
+            Self::Clustered(_) => FlagKind::Text,
         }
     }
 
     /// Applies `value`, which `source` set. Call this after all current flags, since they win.
     pub(crate) fn apply(
         self,
-        values: &mut Values,
+        values: &mut FlagValues,
         source: &str,
         value: &str,
     ) -> Result<(), String> {
@@ -181,7 +183,7 @@ impl Legacy {
             {
                 return Err(format!("the setting is now named {flag}"));
             }
-            Self::Renamed(flag) if flag.support() != Support::NoEffect => {
+            Self::Renamed(flag) if flag.support() != FlagSupport::NoEffect => {
                 values.set(flag, value)?;
                 values.notes.push(format!("{source} is applied as --{flag}"));
             }
@@ -218,7 +220,7 @@ mod tests {
         for name in GRADUATED {
             assert!(find(&format!("experimental-{name}")).is_some(), "{name}");
         }
-        let values = Values::from_line(
+        let values = FlagValues::from_line(
             "--experimental-compaction-batch-limit 7 --experimental-enable-lease-checkpoint --debug --proxy=off --enable-v2=false",
         );
         assert_eq!(values.int(Flag::CompactionBatchLimit), 7);
@@ -233,7 +235,7 @@ mod tests {
             "--experimental-max-learners=2 --max-learners=3",
             "--max-learners=3 --experimental-max-learners=2",
         ] {
-            let values = Values::from_line(line);
+            let values = FlagValues::from_line(line);
             assert_eq!(values.int(Flag::MaxLearners), 3);
             let warning =
                 "--experimental-max-learners is ignored because --max-learners is also set";

@@ -10,10 +10,10 @@ use super::access_lists::{ACCESS_LISTS, is_text_lost};
 use super::ignored::is_same_path;
 use super::image::cfg_variables::CfgVariables;
 use super::image::{OwnImage, default_host, drop_in};
-use super::{Flag, Support, Values, config_file, environment, own_variables};
+use super::{Flag, FlagSupport, FlagValues, config_file, environment, own_variables};
 
 /// The file system that the server sees. A relative path starts in its working directory.
-pub(crate) trait Files {
+pub(crate) trait ServerFiles {
     fn read(&self, path: &Path) -> Result<String, String>;
     fn is_file(&self, path: &Path) -> bool;
     /// Returns whether a data directory has a database.
@@ -27,11 +27,11 @@ pub(crate) trait Files {
 /// # Errors
 /// A setting is invalid, or the config file cannot be read. The message can quote a value.
 pub(crate) fn merge(
-    mut values: Values,
+    mut values: FlagValues,
     mut variables: Vec<(OsString, OsString)>,
     image: &OwnImage,
-    files: &dyn Files,
-) -> Result<Values, String> {
+    files: &dyn ServerFiles,
+) -> Result<FlagValues, String> {
     if !values.is_set(Flag::ConfigFile) {
         let named = variables.extract_if(.., |(name, _)| *name == *"ETCD_CONFIG_FILE");
         environment::read(&mut values, named)?;
@@ -68,13 +68,13 @@ pub(crate) fn merge(
 fn from_file(
     path: &Path,
     text: &str,
-    command_line: &Values,
+    command_line: &FlagValues,
     variables: &[(OsString, OsString)],
-) -> Result<Values, String> {
+) -> Result<FlagValues, String> {
     let mut values = config_file::parse(&path.display().to_string(), text, command_line.dialect)?;
     values.warnings.extend_from_slice(&command_line.warnings);
     let (own, mut replaced): (Vec<_>, Vec<_>) =
-        command_line.iter().partition(|(flag, _)| flag.support() == Support::Own);
+        command_line.iter().partition(|(flag, _)| flag.support() == FlagSupport::Own);
     for (flag, value) in own {
         values.set(flag, value)?;
     }
@@ -118,7 +118,13 @@ fn from_file(
 }
 
 /// Records that the config file replaces a setting, if that can do harm. Returns whether it can.
-fn note_replaced(values: &mut Values, file: &Path, source: &str, flag: Flag, value: &str) -> bool {
+fn note_replaced(
+    values: &mut FlagValues,
+    file: &Path,
+    source: &str,
+    flag: Flag,
+    value: &str,
+) -> bool {
     let line = config_file::line_for(flag, value);
     let text = format!(
         "{source} is ignored, because the config file replaces flags and variables; \
@@ -130,8 +136,8 @@ fn note_replaced(values: &mut Values, file: &Path, source: &str, flag: Flag, val
 
 /// Fails if the config file would replace an access list from a flag or a variable.
 fn check_access_lists(
-    file: &Values,
-    command_line: &Values,
+    file: &FlagValues,
+    command_line: &FlagValues,
     variables: &[(OsString, OsString)],
 ) -> Result<(), String> {
     for flag in ACCESS_LISTS {

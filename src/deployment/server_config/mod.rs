@@ -19,8 +19,8 @@ pub(crate) mod rules;
 mod table;
 mod values;
 
-pub(crate) use merge::{Files, merge};
-pub(crate) use parse::{Parsed, kind_of, parse};
+pub(crate) use merge::{ServerFiles, merge};
+pub(crate) use parse::{ParsedFlags, kind_of, parse};
 pub(crate) use property::Property;
-pub(crate) use table::{DEPRECATED, Flag, Kind, Support, closest, may_show_value};
-pub(crate) use values::{FlagDialect, Values};
+pub(crate) use table::{DEPRECATED, Flag, FlagKind, FlagSupport, closest, may_show_value};
+pub(crate) use values::{FlagDialect, FlagValues};

@@ -3,7 +3,7 @@
 use std::ffi::OsString;
 use std::os::unix::ffi::OsStrExt as _;
 
-use super::{Flag, Values};
+use super::{Flag, FlagValues};
 use crate::base::go::flags::quoted;
 
 pub(crate) const SEED: &str = "EKD_SEED";
@@ -21,7 +21,10 @@ pub(crate) fn is_setting(name: &str) -> bool {
 
 /// Sets the flags that are still unset. Unlike etcd's variables, these yield to a flag, because one
 /// environment serves every server of a test run.
-pub(crate) fn read(values: &mut Values, variables: &[(OsString, OsString)]) -> Result<(), String> {
+pub(crate) fn read(
+    values: &mut FlagValues,
+    variables: &[(OsString, OsString)],
+) -> Result<(), String> {
     for (variable, flag, rival) in VARIABLES {
         if values.is_set(flag) {
             continue;

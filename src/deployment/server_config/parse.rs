@@ -4,16 +4,16 @@ use std::ffi::OsString;
 
 use super::Flag;
 use super::legacy::{self, Legacy};
-use super::table::{Kind, closest};
-use super::values::{FlagDialect, Values};
+use super::table::{FlagKind, closest};
+use super::values::{FlagDialect, FlagValues};
 use crate::base::diagnostic::Diagnostic;
 use crate::base::go;
 use crate::base::go::args::{GoArgs, invalid};
 
 #[derive(Debug, PartialEq, Eq)]
 #[expect(clippy::large_enum_variant, reason = "a process parses one command line")]
-pub(crate) enum Parsed {
-    Values(Values),
+pub(crate) enum ParsedFlags {
+    Values(FlagValues),
     ShortHelp,
     Help,
     Version,
@@ -24,12 +24,12 @@ pub(crate) enum Parsed {
 }
 
 /// Parses the arguments after the program name.
-pub(crate) fn parse(args: &[OsString], dialect: FlagDialect) -> Parsed {
-    try_parse(args, dialect).unwrap_or_else(Parsed::Usage)
+pub(crate) fn parse(args: &[OsString], dialect: FlagDialect) -> ParsedFlags {
+    try_parse(args, dialect).unwrap_or_else(ParsedFlags::Usage)
 }
 
-fn try_parse(args: &[OsString], dialect: FlagDialect) -> Result<Parsed, String> {
-    let mut values = Values::new(dialect);
+fn try_parse(args: &[OsString], dialect: FlagDialect) -> Result<ParsedFlags, String> {
+    let mut values = FlagValues::new(dialect);
     let mut version = false;
     let mut old_flags = Vec::new();
     let mut args = GoArgs(args);
@@ -38,19 +38,19 @@ fn try_parse(args: &[OsString], dialect: FlagDialect) -> Result<Parsed, String> 
         let current = Flag::from_name(&name);
         let old = legacy::find(&name);
         let kind = match name.as_str() {
-            "h" => return Ok(Parsed::ShortHelp),
-            "help" => return Ok(Parsed::Help),
-            "version" | "V" => Some(Kind::Bool),
+            "h" => return Ok(ParsedFlags::ShortHelp),
+            "help" => return Ok(ParsedFlags::Help),
+            "version" | "V" => Some(FlagKind::Bool),
             _ => kind_of(&name),
         };
         let kind = kind.ok_or_else(|| undefined(&name))?;
-        let raw = args.value(&given, kind == Kind::Bool)?;
-        let fail = |error: String| invalid(&name, kind == Kind::Bool, raw, &error);
+        let raw = args.value(&given, kind == FlagKind::Bool)?;
+        let fail = |error: String| invalid(&name, kind == FlagKind::Bool, raw, &error);
         let value = values.unquote(&format!("--{name}"), current, raw).map_err(fail)?;
         if let Some(flag) = current {
             let earlier = values.is_set(flag).then(|| values.text(flag).to_owned());
             // Go adds up repeated feature gates, and replaces every other flag.
-            if let (Some(earlier), Kind::Gates) = (&earlier, kind) {
+            if let (Some(earlier), FlagKind::Gates) = (&earlier, kind) {
                 values.set(flag, &format!("{earlier},{value}")).map_err(fail)?;
                 continue;
             }
@@ -65,18 +65,19 @@ fn try_parse(args: &[OsString], dialect: FlagDialect) -> Result<Parsed, String> 
         }
     }
     if let Some(arg) = args.0.first() {
-        return Ok(Parsed::Stray(arg.clone()));
+        return Ok(ParsedFlags::Stray(arg.clone()));
     }
     // In reverse, because the first value applied wins.
     for (old, name, value) in old_flags.into_iter().rev() {
-        old.apply(&mut values, &format!("--{name}"), value)
-            .map_err(|error| invalid(&name, old.kind() == Kind::Bool, value.as_bytes(), &error))?;
+        old.apply(&mut values, &format!("--{name}"), value).map_err(|error| {
+            invalid(&name, old.kind() == FlagKind::Bool, value.as_bytes(), &error)
+        })?;
     }
-    Ok(if version { Parsed::Version } else { Parsed::Values(values) })
+    Ok(if version { ParsedFlags::Version } else { ParsedFlags::Values(values) })
 }
 
 /// Returns the syntax of a current or an old flag.
-pub(crate) fn kind_of(name: &str) -> Option<Kind> {
+pub(crate) fn kind_of(name: &str) -> Option<FlagKind> {
     Flag::from_name(name).map(Flag::kind).or(legacy::find(name).map(Legacy::kind))
 }
 
@@ -90,13 +91,13 @@ fn undefined(name: &str) -> String {
 mod tests {
     use super::*;
 
-    fn parsed(line: &str) -> Parsed {
+    fn parsed(line: &str) -> ParsedFlags {
         parse(&line.split_whitespace().map(OsString::from).collect::<Vec<_>>(), FlagDialect::Ekd)
     }
 
     #[test]
     fn go_flag_syntax_is_accepted() {
-        let Parsed::Values(values) = parsed(
+        let ParsedFlags::Values(values) = parsed(
             "--name a -data-dir=b --unsafe-no-fsync --strict-reconfig-check=false -max-wals 0x10",
         ) else {
             panic!("these are flags")
@@ -111,7 +112,7 @@ mod tests {
     #[test]
     fn syntax_errors_have_the_go_messages() {
         let usage = |line: &str| match parsed(line) {
-            Parsed::Usage(text) => text,
+            ParsedFlags::Usage(text) => text,
             other => panic!("{line}: {other:?}"),
         };
         assert_eq!(usage("--nope=1"), "flag provided but not defined: -nope");
@@ -175,16 +176,16 @@ mod tests {
             "invalid boolean value \"foo\" for -version: parse error"
         );
         assert_eq!(usage("--version --nope"), "flag provided but not defined: -nope");
-        assert_eq!(parsed("--version x"), Parsed::Stray("x".into()));
-        assert_eq!(parsed("--version=0 --version"), Parsed::Version);
-        assert_eq!(parsed("--version=false"), Parsed::Values(Values::default()));
+        assert_eq!(parsed("--version x"), ParsedFlags::Stray("x".into()));
+        assert_eq!(parsed("--version=0 --version"), ParsedFlags::Version);
+        assert_eq!(parsed("--version=false"), ParsedFlags::Values(FlagValues::default()));
         assert_eq!(usage("--pre-vote=x"), "invalid boolean value \"x\" for -pre-vote: parse error");
-        assert_eq!(parsed("serve"), Parsed::Stray("serve".into()));
-        assert_eq!(parsed("-h"), Parsed::ShortHelp);
-        assert_eq!(parsed("--help"), Parsed::Help);
+        assert_eq!(parsed("serve"), ParsedFlags::Stray("serve".into()));
+        assert_eq!(parsed("-h"), ParsedFlags::ShortHelp);
+        assert_eq!(parsed("--help"), ParsedFlags::Help);
         assert!(usage("--data_dir=x").ends_with("hint: did you mean --data-dir?"));
-        assert_eq!(parsed("--version"), Parsed::Version);
-        assert_eq!(parsed("-V"), Parsed::Version);
+        assert_eq!(parsed("--version"), ParsedFlags::Version);
+        assert_eq!(parsed("-V"), ParsedFlags::Version);
     }
 
     #[test]
@@ -195,19 +196,24 @@ mod tests {
             ("--listen-client-urls=unix:s,http://a:1", "unix:s,http://a:1"),
             ("--listen-client-urls=http://a:1 --listen-client-urls=", "http://a:1"),
         ] {
-            let Parsed::Values(values) = parsed(line) else { panic!("{line}: these are flags") };
+            let ParsedFlags::Values(values) = parsed(line) else {
+                panic!("{line}: these are flags")
+            };
             assert!(values.is_set(Flag::ListenClientUrls), "{line}");
             assert_eq!(values.text(Flag::ListenClientUrls), wanted, "{line}");
         }
         for stages in ["write-only-skip-check", "gone,write-only"] {
-            assert!(matches!(parsed(&format!("--v2-deprecation={stages}")), Parsed::Values(_)));
+            assert!(matches!(
+                parsed(&format!("--v2-deprecation={stages}")),
+                ParsedFlags::Values(_)
+            ));
         }
     }
 
     #[test]
     fn defaults_are_valid_and_names_unique() {
         for flag in Flag::all().filter(|flag| *flag != Flag::Cors) {
-            assert_eq!(Values::default().set(flag, flag.default_value()), Ok(()), "{flag}");
+            assert_eq!(FlagValues::default().set(flag, flag.default_value()), Ok(()), "{flag}");
         }
         let mut names: Vec<_> = Flag::all().map(Flag::name).collect();
         names.sort_unstable();
@@ -217,7 +223,8 @@ mod tests {
 
     #[test]
     fn flags_without_effect_are_listed() {
-        let Parsed::Values(values) = parsed("--listen-peer-urls=http://a:1 --name=y --pre-vote")
+        let ParsedFlags::Values(values) =
+            parsed("--listen-peer-urls=http://a:1 --name=y --pre-vote")
         else {
             panic!("these are flags")
         };

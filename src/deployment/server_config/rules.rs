@@ -6,19 +6,19 @@ use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 use serde_json::error::Category;
 use tracing::Level;
 
-use super::{Flag, Values};
+use super::{Flag, FlagValues};
 use crate::base::go;
 use crate::base::go::flags::{GoDuration, quoted};
 use crate::base::text::host::address_in_url;
 use crate::base::tls::{CipherSuite, Protocol};
-use crate::server::Retention;
+use crate::server::CompactionRetention;
 
 /// etcd's message, which scripts match on.
 pub(crate) const NO_ADVERTISED_URL: &str =
     "--advertise-client-urls is required when --listen-client-urls is set explicitly";
 
 /// Returns the URLs on which `ekd` listens for clients.
-pub(crate) fn client_urls(values: &Values) -> Result<Vec<String>, &'static str> {
+pub(crate) fn client_urls(values: &FlagValues) -> Result<Vec<String>, &'static str> {
     let explicit = values.is_set(Flag::ListenClientUrls);
     if explicit && !values.is_set(Flag::AdvertiseClientUrls) && !values.advertises_listeners {
         return Err(NO_ADVERTISED_URL);
@@ -36,7 +36,7 @@ pub(crate) fn client_urls(values: &Values) -> Result<Vec<String>, &'static str> 
     Ok(vec![format!("{scheme}://{}", SocketAddr::new(host, port))])
 }
 
-pub(crate) fn is_tls_requested(values: &Values) -> bool {
+pub(crate) fn is_tls_requested(values: &FlagValues) -> bool {
     [Flag::CertFile, Flag::KeyFile, Flag::TrustedCaFile]
         .into_iter()
         .any(|flag| values.path(flag).is_some())
@@ -46,7 +46,7 @@ pub(crate) fn is_tls_requested(values: &Values) -> bool {
 }
 
 /// Validates the flags that have no effect in `ekd`, so that it rejects what etcd would reject.
-pub(crate) fn check_unused(values: &Values) -> Result<(), String> {
+pub(crate) fn check_unused(values: &FlagValues) -> Result<(), String> {
     match values.text(Flag::Logger) {
         "zap" => {}
         "capnslog" => return Err("--logger=capnslog is removed in v3.5".to_owned()),
@@ -102,7 +102,7 @@ struct Rotation {
 }
 
 /// Returns `--election-timeout` in milliseconds.
-pub(crate) fn election_timeout(values: &Values) -> Result<u64, String> {
+pub(crate) fn election_timeout(values: &FlagValues) -> Result<u64, String> {
     let heartbeat = values.uint(Flag::HeartbeatInterval);
     let election = values.uint(Flag::ElectionTimeout);
     for (flag, time) in [(Flag::HeartbeatInterval, heartbeat), (Flag::ElectionTimeout, election)] {
@@ -125,7 +125,7 @@ pub(crate) fn election_timeout(values: &Values) -> Result<u64, String> {
 }
 
 /// How much history automatic compaction keeps. In periodic mode, a bare number means hours.
-pub(crate) fn retention(values: &Values) -> Result<Option<Retention>, String> {
+pub(crate) fn retention(values: &FlagValues) -> Result<Option<CompactionRetention>, String> {
     let mode = values.text(Flag::AutoCompactionMode);
     let text = values.text(Flag::AutoCompactionRetention);
     let number: Option<i64> = text.parse().ok().filter(|number| *number >= 0);
@@ -145,13 +145,13 @@ pub(crate) fn retention(values: &Values) -> Result<Option<Retention>, String> {
         return Ok(None);
     }
     Ok(Some(match mode {
-        "periodic" => Retention::Time(GoDuration(kept).wait()),
-        _ => Retention::Revisions(kept),
+        "periodic" => CompactionRetention::Time(GoDuration(kept).wait()),
+        _ => CompactionRetention::Revisions(kept),
     }))
 }
 
 /// Returns the TLS versions and cipher suites.
-pub(crate) fn tls_protocol(values: &mut Values) -> Result<Protocol, String> {
+pub(crate) fn tls_protocol(values: &mut FlagValues) -> Result<Protocol, String> {
     let (min, max) = (values.text(Flag::TlsMinVersion), values.text(Flag::TlsMaxVersion));
     if let Some(version) = [min, max].iter().find(|it| !["", "TLS1.2", "TLS1.3"].contains(it)) {
         let version = quoted(version.as_bytes());
@@ -206,7 +206,7 @@ pub(crate) fn bind_ip(url: &str) -> Result<IpAddr, String> {
     ip.ok_or_else(|| format!("expected IP in URL for binding ({url})"))
 }
 
-pub(crate) fn check_advertised_hosts(values: &Values) -> Result<(), String> {
+pub(crate) fn check_advertised_hosts(values: &FlagValues) -> Result<(), String> {
     for (flag, form) in [
         (Flag::InitialAdvertisePeerUrls, "must be \"host:port\""),
         (
@@ -236,7 +236,7 @@ pub(crate) fn is_token_spec(spec: &str) -> bool {
 }
 
 /// The distinct log destinations. As in etcd, an empty item is an invalid file name.
-pub(crate) fn log_outputs(values: &Values) -> BTreeSet<&str> {
+pub(crate) fn log_outputs(values: &FlagValues) -> BTreeSet<&str> {
     values.text(Flag::LogOutputs).split(',').collect()
 }
 
@@ -245,7 +245,7 @@ pub(crate) const LOG_LEVELS: [&str; 7] =
     ["debug", "info", "warn", "error", "dpanic", "panic", "fatal"];
 
 /// As in zap, case is ignored and the empty level is info.
-pub(crate) fn log_level(values: &Values) -> Option<Level> {
+pub(crate) fn log_level(values: &FlagValues) -> Option<Level> {
     match values.text(Flag::LogLevel).to_lowercase().as_str() {
         "debug" => Some(Level::DEBUG),
         "info" | "" => Some(Level::INFO),
@@ -256,7 +256,7 @@ pub(crate) fn log_level(values: &Values) -> Option<Level> {
 }
 
 /// Validates the format and the destinations of the log.
-pub(crate) fn check_log(values: &Values) -> Result<(), String> {
+pub(crate) fn check_log(values: &FlagValues) -> Result<(), String> {
     let format = values.text(Flag::LogFormat);
     let outputs = log_outputs(values);
     if !["", "json", "console"].contains(&format) {

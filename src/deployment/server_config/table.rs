@@ -6,7 +6,7 @@ use super::property::Property;
 
 /// The syntax of a flag's value.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Kind {
+pub(crate) enum FlagKind {
     Text,
     /// Comma-separated strings.
     List,
@@ -31,7 +31,7 @@ pub(crate) enum Kind {
 
 /// How `ekd` treats a flag.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Support {
+pub(crate) enum FlagSupport {
     /// Works as in etcd.
     Etcd,
     /// Does not exist in etcd, and has no `ETCD_` variable.
@@ -46,9 +46,9 @@ pub(crate) enum Support {
 
 struct Row {
     name: &'static str,
-    kind: Kind,
+    kind: FlagKind,
     default: &'static str,
-    support: Support,
+    support: FlagSupport,
     properties: &'static [Property],
     heading: &'static str,
     help: &'static str,
@@ -72,7 +72,7 @@ impl Flag {
         self.row().name
     }
 
-    pub(crate) fn kind(self) -> Kind {
+    pub(crate) fn kind(self) -> FlagKind {
         self.row().kind
     }
 
@@ -80,7 +80,7 @@ impl Flag {
         self.row().default
     }
 
-    pub(crate) fn support(self) -> Support {
+    pub(crate) fn support(self) -> FlagSupport {
         self.row().support
     }
 
@@ -118,7 +118,9 @@ pub(crate) fn may_show_value(name: &str) -> bool {
     let old_kind = || super::legacy::find(name).map(super::legacy::Legacy::kind);
     let flag = Flag::from_name(name);
     match flag.map(Flag::kind).or_else(old_kind) {
-        Some(Kind::Text | Kind::List) => flag.is_some_and(|flag| flag.has(Property::Public)),
+        Some(FlagKind::Text | FlagKind::List) => {
+            flag.is_some_and(|flag| flag.has(Property::Public))
+        }
         Some(_) => true,
         None => false,
     }
@@ -145,9 +147,9 @@ macro_rules! flags {
 
         const TABLE: &[(Flag, Row)] = &[$($((Flag::$flag, Row {
             name: $name,
-            kind: Kind::$kind,
+            kind: FlagKind::$kind,
             default: $default,
-            support: Support::$support,
+            support: FlagSupport::$support,
             properties: &[$($(Property::$property),*)?],
             heading: $heading,
             help: $help,

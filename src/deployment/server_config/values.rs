@@ -5,10 +5,10 @@ use std::net::IpAddr;
 use std::path::{Path, PathBuf};
 
 use super::access_lists::ACCESS_LISTS;
-use super::ignored::{self, Ignored};
+use super::ignored::{self, IgnoredSetting};
 use super::image::default_data_dir;
 use super::property::Property;
-use super::table::{Flag, Kind, Support};
+use super::table::{Flag, FlagKind, FlagSupport};
 use crate::base::go;
 use crate::base::go::flags::quoted;
 use crate::maintain::PeerUrl;
@@ -25,7 +25,7 @@ pub(crate) enum FlagDialect {
 
 /// The flags that were set, and the messages to log once the log is configured.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
-pub(crate) struct Values {
+pub(crate) struct FlagValues {
     pub(super) dialect: FlagDialect,
     flags: BTreeMap<Flag, String>,
     /// The entries of lists from a config file, which may contain commas and spaces.
@@ -40,16 +40,16 @@ pub(crate) struct Values {
     pub(crate) empty_variables: Vec<Flag>,
     /// The flags that `ekd start` has taken from its last start.
     pub(crate) remembered: Vec<Flag>,
-    pub(crate) ignored: Vec<Ignored>,
+    pub(crate) ignored: Vec<IgnoredSetting>,
     /// These are apart, because the variables of `ekd run` can be meant for its command.
-    pub(crate) misspelled_variables: Vec<Ignored>,
+    pub(crate) misspelled_variables: Vec<IgnoredSetting>,
     pub(crate) warnings: Vec<String>,
     pub(crate) notes: Vec<String>,
     /// Each `ETCD_` variable that sets no flag, with its warning.
     pub(crate) unknown_variables: Vec<(String, &'static str)>,
 }
 
-impl Values {
+impl FlagValues {
     pub(crate) fn new(dialect: FlagDialect) -> Self {
         Self { dialect, ..Self::default() }
     }
@@ -67,27 +67,27 @@ impl Values {
         };
         let bytes = value.as_bytes();
         match flag.kind() {
-            Kind::Text | Kind::List => {}
-            Kind::Bool => number(go::flags::boolean(bytes).is_ok())?,
-            Kind::Int => number(go::flags::int(bytes, 0).is_ok())?,
-            Kind::Uint => number(go::flags::uint(bytes, 0).is_ok())?,
-            Kind::Duration => number(go::flags::duration(bytes).is_ok())?,
-            Kind::Uint32 => {
+            FlagKind::Text | FlagKind::List => {}
+            FlagKind::Bool => number(go::flags::boolean(bytes).is_ok())?,
+            FlagKind::Int => number(go::flags::int(bytes, 0).is_ok())?,
+            FlagKind::Uint => number(go::flags::uint(bytes, 0).is_ok())?,
+            FlagKind::Duration => number(go::flags::duration(bytes).is_ok())?,
+            FlagKind::Uint32 => {
                 let range = || {
                     let value = quoted(bytes);
                     format!("strconv.ParseUint: parsing {value}: value out of range")
                 };
                 u32::try_from(go::flags::uint(bytes, 0)?).map_err(|_| range())?;
             }
-            Kind::State => one_of(&["new", "existing"], &value)?,
-            Kind::Fallback => one_of(&["exit", "proxy"], &value)?,
-            Kind::Stages => stages(bytes)?,
+            FlagKind::State => one_of(&["new", "existing"], &value)?,
+            FlagKind::Fallback => one_of(&["exit", "proxy"], &value)?,
+            FlagKind::Stages => stages(bytes)?,
             // As in etcd, the flag counts as set and keeps its previous value.
-            Kind::Urls if value.is_empty() => value = self.text(flag).to_owned(),
-            Kind::Origins if value == "*" => {}
-            Kind::Origins if self.dialect == FlagDialect::Ekd => value = origins(&value)?,
-            Kind::Urls | Kind::Origins => value = urls(&value)?,
-            Kind::Gates => gates(&value)?,
+            FlagKind::Urls if value.is_empty() => value = self.text(flag).to_owned(),
+            FlagKind::Origins if value == "*" => {}
+            FlagKind::Origins if self.dialect == FlagDialect::Ekd => value = origins(&value)?,
+            FlagKind::Urls | FlagKind::Origins => value = urls(&value)?,
+            FlagKind::Gates => gates(&value)?,
         }
         self.exact_lists.remove(&flag);
         self.flags.insert(flag, value);
@@ -116,7 +116,7 @@ impl Values {
             return false;
         }
         let Some(harm) = ignored::harm(self, flag, value) else { return false };
-        self.ignored.push(Ignored { text: text.to_owned(), harm });
+        self.ignored.push(IgnoredSetting { text: text.to_owned(), harm });
         true
     }
 
@@ -160,7 +160,7 @@ impl Values {
     pub(crate) fn from_line(line: &str) -> Self {
         let args = Vec::from_iter(line.split_whitespace().map(Into::into));
         match super::parse(&args, FlagDialect::Ekd) {
-            super::Parsed::Values(values) => values,
+            super::ParsedFlags::Values(values) => values,
             other => panic!("{line}: {other:?}"),
         }
     }
@@ -176,7 +176,7 @@ impl Values {
 
     /// The flags that were set and that `ekd` ignores.
     pub(crate) fn without_effect(&self) -> impl Iterator<Item = Flag> {
-        self.flags.keys().copied().filter(|flag| flag.support() == Support::NoEffect)
+        self.flags.keys().copied().filter(|flag| flag.support() == FlagSupport::NoEffect)
     }
 
     /// A flag's value, or its default.

@@ -3,7 +3,7 @@
 use std::path::PathBuf;
 
 use super::MAX_LINE_BYTES;
-use super::report::{Lines, Span, StarterError};
+use super::report::{Lines, LogSpan, StarterError};
 use crate::base::diagnostic::Diagnostic;
 use crate::base::text::count;
 use crate::base::text::shell::quote_path;
@@ -24,7 +24,7 @@ pub(super) struct Clues {
     pub(super) skipped: Vec<Diagnostic>,
     pub(super) data_dir: Option<PathBuf>,
     pub(super) has_proxy: bool,
-    pub(super) client_errors: Option<Span>,
+    pub(super) client_errors: Option<LogSpan>,
 }
 
 impl Absence {

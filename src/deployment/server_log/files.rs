@@ -1,4 +1,4 @@
-//! The entry point: reads files, directories and streams into a [`Report`].
+//! The entry point: reads files, directories and streams into a [`ServerLogReport`].
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs::{self, File};
@@ -9,30 +9,30 @@ use std::path::{Path, PathBuf};
 use super::absence::{Absence, Clues};
 use super::attribute::members;
 use super::classify::scan;
-use super::collect::collector::Collector;
-use super::collect::requests::{RequestReport, Requests};
+use super::collect::collector::LogCollector;
+use super::collect::requests::{RequestCollector, RequestReport};
 use super::history::replay;
-use super::report::Member;
-use super::{Report, Time};
+use super::report::LoggedMember;
+use super::{ServerLogReport, Time};
 use crate::base::diagnostic::Diagnostic;
 use crate::base::release::Version;
 use crate::base::text::count;
 use crate::format::data_dir::layout;
-use crate::format::input::{self, Bundle, Content, NotText, open_text};
+use crate::format::input::{self, Bundle, NotText, TextContent, open_text};
 
 /// A read of this size bypasses the buffer of the input layer, which saves a copy.
 const BUFFER_BYTES: usize = 256 << 10;
 const NO_ZONE: &str = "some times have no zone, and are read as UTC";
 
 #[derive(Debug, Clone, Copy)]
-pub(crate) struct Options {
+pub(crate) struct LogTimeRange {
     pub(crate) since: Option<Time>,
     pub(crate) until: Option<Time>,
     /// Supplies the year if a log has none.
     pub(crate) now: Time,
 }
 
-impl Options {
+impl LogTimeRange {
     /// Selects the whole log.
     pub(crate) fn new(now: Time) -> Self {
         Self { since: None, until: None, now }
@@ -59,21 +59,21 @@ pub(crate) enum Error {
 /// Reads the logs of one cluster, in any order.
 #[derive(Debug)]
 pub(crate) struct LogReader {
-    collector: Collector,
+    collector: LogCollector,
     /// The inputs that were not read, or not to their end.
     skipped: Vec<Diagnostic>,
     /// A data directory inside an input. It is mentioned only if there is no log.
     data_dir: Option<PathBuf>,
     /// The limits for archives, if they are unpacked.
-    archives: Option<input::Options>,
+    archives: Option<input::InputOptions>,
     /// The inputs that the caller named, unlike those in a directory or an archive.
     named: BTreeSet<String>,
 }
 
 impl LogReader {
-    pub(crate) fn new(options: Options) -> Self {
+    pub(crate) fn new(options: LogTimeRange) -> Self {
         Self {
-            collector: Collector::new(options),
+            collector: LogCollector::new(options),
             skipped: Vec::new(),
             data_dir: None,
             archives: None,
@@ -82,7 +82,7 @@ impl LogReader {
     }
 
     /// Unpacks archives into a temporary directory, which the caller must remove on a signal.
-    pub(crate) fn unpack_archives(&mut self, options: input::Options) {
+    pub(crate) fn unpack_archives(&mut self, options: input::InputOptions) {
         self.archives = Some(options);
     }
 
@@ -175,16 +175,16 @@ impl LogReader {
         name: &str,
         input: &mut dyn Read,
         depth: usize,
-        limits: &mut Option<input::Options>,
+        limits: &mut Option<input::InputOptions>,
     ) {
         let result = open_text(input).and_then(|content| match (content, &mut *limits) {
-            (Content::Text(mut text), _) => {
+            (TextContent::Text(mut text), _) => {
                 let mut head = Vec::new();
                 let first = text.by_ref().take(BUFFER_BYTES as u64).read_to_end(&mut head);
                 let input = BufReader::with_capacity(BUFFER_BYTES, head.chain(text));
                 Ok(first.and(scan::scan(name, &head, input, &mut self.collector))?)
             }
-            (Content::Archive(archive), Some(options)) => {
+            (TextContent::Archive(archive), Some(options)) => {
                 let bundle = Bundle::unpack(name, archive, depth, options);
                 let result = bundle
                     .root
@@ -193,7 +193,7 @@ impl LogReader {
                 self.skipped.extend(bundle.failure);
                 Ok(result?)
             }
-            (Content::Archive(_), None) => Err(NotText::Other {
+            (TextContent::Archive(_), None) => Err(NotText::Other {
                 description: "an archive",
                 hint: Some("unpack it, and name the directory"),
             }),
@@ -206,7 +206,7 @@ impl LogReader {
         archive: &str,
         root: &Path,
         depth: usize,
-        limits: &mut Option<input::Options>,
+        limits: &mut Option<input::InputOptions>,
     ) -> io::Result<()> {
         let mut files = Vec::new();
         self.list(root, &mut files)?;
@@ -224,7 +224,7 @@ impl LogReader {
 
     /// Prepares for [`Self::finish_requests`]. Call this before reading.
     pub(crate) fn count_requests(&mut self) {
-        self.collector.requests = Some(Requests::default());
+        self.collector.requests = Some(RequestCollector::default());
     }
 
     pub(crate) fn finish_requests(mut self) -> Result<RequestReport, Error> {
@@ -243,8 +243,8 @@ impl LogReader {
         Ok(requests.finish(notes))
     }
 
-    pub(crate) fn finish(self) -> Result<Report, Error> {
-        let Collector {
+    pub(crate) fn finish(self) -> Result<ServerLogReport, Error> {
+        let LogCollector {
             mut options,
             writers,
             marks,
@@ -325,14 +325,14 @@ impl LogReader {
         let warnings = warnings.finish(&roster);
         let (problems, events, leaders, settings) =
             replay::replay(marks.finish(), is_complete, &mut roster, options);
-        let is_silent = |member: &Member| {
+        let is_silent = |member: &LoggedMember| {
             let version = member.version.as_deref().and_then(Version::parse_release);
             version.is_some_and(|version| (version.major, version.minor) >= (3, 6))
         };
         if roster.members.iter().any(is_silent) {
             notes.push("etcd 3.6 and later do not log alarms; run `ekctl alarm list`".to_owned());
         }
-        Ok(Report {
+        Ok(ServerLogReport {
             interleaved: roster.interleaved,
             unattributed: roster.members.split_off(roster.known),
             members: roster.members,
@@ -370,15 +370,15 @@ pub(crate) fn is_server_log(path: &Path) -> bool {
         return false;
     }
     let Ok(file) = File::open(path) else { return false };
-    let Ok(Content::Text(text)) = open_text(file) else { return false };
-    let mut reader = LogReader::new(Options::new(Time(0)));
+    let Ok(TextContent::Text(text)) = open_text(file) else { return false };
+    let mut reader = LogReader::new(LogTimeRange::new(Time(0)));
     reader.read("", text.take(BUFFER_BYTES as u64));
     reader.collector.lines.etcd > reader.collector.lines.other
 }
 
 /// Reads any bytes as a log.
 pub(crate) fn fuzz(bytes: &[u8]) {
-    let mut reader = LogReader::new(Options::new(Time(1 << 51)));
+    let mut reader = LogReader::new(LogTimeRange::new(Time(1 << 51)));
     reader.read("input", bytes);
     if let Ok(report) = reader.finish() {
         assert!(report.problems.iter().all(|problem| problem.span.first <= problem.span.last));

@@ -11,8 +11,9 @@
 //!
 //! Conclusions are drawn only in the last two steps, so the order of the files does not matter.
 //!
-//! Logs contain passwords and tokens. A [`Report`] holds only chosen fields, and each error text in
-//! it is an [`Excerpt`](crate::base::excerpt::Excerpt). Its other strings can still contain control characters.
+//! Logs contain passwords and tokens. A [`ServerLogReport`] holds only chosen fields, and each
+//! error text in it is an [`Excerpt`](crate::base::excerpt::Excerpt). Its other strings can still
+//! contain control characters.
 
 mod absence;
 mod attribute;
@@ -24,12 +25,12 @@ mod parse;
 mod report;
 mod time;
 
-pub(crate) use collect::requests::{Coverage, RequestReport, RequestRow};
-pub(crate) use files::{Error, LogReader, Options, fuzz, is_server_log};
+pub(crate) use collect::requests::{RequestCoverage, RequestReport, RequestRow};
+pub(crate) use files::{Error, LogReader, LogTimeRange, fuzz, is_server_log};
 pub(crate) use parse::lines::MAX_LINE_BYTES;
 pub(crate) use report::{
-    Activity, Event, EventKind, LeaderChange, Member, Phase, Problem, Report, SlowMethod, Span,
-    StarterError,
+    EventKind, LeaderChange, LogEvent, LogProblem, LogSpan, LoggedMember, ProblemPhase,
+    ServerLogReport, SlowActivity, SlowMethod, StarterError,
 };
 pub(crate) use time::Time;
 

@@ -13,14 +13,14 @@ use crate::base::excerpt::{Excerpt, Url};
 
 #[derive(Debug, Serialize)]
 #[serde(rename_all = "camelCase")]
-pub(crate) struct Report {
+pub(crate) struct ServerLogReport {
     /// The members whose logs were read, by name.
-    pub(crate) members: Vec<Member>,
+    pub(crate) members: Vec<LoggedMember>,
     /// The stand-ins for the records whose member is unknown.
     #[serde(skip)]
-    pub(crate) unattributed: Vec<Member>,
-    pub(crate) problems: Vec<Problem>,
-    pub(crate) events: Vec<Event>,
+    pub(crate) unattributed: Vec<LoggedMember>,
+    pub(crate) problems: Vec<LogProblem>,
+    pub(crate) events: Vec<LogEvent>,
     pub(crate) slow_requests: SlowRequests,
     pub(crate) leaders: Vec<Leader>,
     /// How often each kind of harmless warning appeared.
@@ -39,9 +39,9 @@ pub(crate) struct Report {
     pub(crate) unread: Vec<String>,
 }
 
-impl Report {
+impl ServerLogReport {
     /// Returns the members, and the stand-ins for unknown ones.
-    pub(crate) fn authors(&self) -> impl Iterator<Item = &Member> + Clone {
+    pub(crate) fn authors(&self) -> impl Iterator<Item = &LoggedMember> + Clone {
         self.members.iter().chain(&self.unattributed)
     }
 }
@@ -53,7 +53,7 @@ pub(crate) struct Warning {
     pub(crate) error: Option<Excerpt>,
     pub(crate) members: BTreeSet<String>,
     #[serde(flatten)]
-    pub(crate) span: Span,
+    pub(crate) span: LogSpan,
 }
 
 /// The last error of the program that starts etcd. No successful start follows it.
@@ -67,7 +67,7 @@ pub(crate) struct StarterError<T = Excerpt> {
     #[serde(skip)]
     pub(crate) is_status: bool,
     #[serde(flatten)]
-    pub(crate) span: Span,
+    pub(crate) span: LogSpan,
 }
 
 #[derive(Debug, Serialize)]
@@ -85,7 +85,7 @@ pub(crate) struct SettingChange {
     pub(crate) from: String,
     pub(crate) to: String,
     #[serde(flatten)]
-    pub(crate) span: Span,
+    pub(crate) span: LogSpan,
 }
 
 /// A setting that should agree between the last starts of a cluster's members, but does not.
@@ -114,7 +114,7 @@ impl Serialize for Id {
 
 /// When and how often something was logged, and where the first of those records is.
 #[derive(Debug, Clone, Serialize)]
-pub(crate) struct Span {
+pub(crate) struct LogSpan {
     pub(crate) first: Time,
     pub(crate) last: Time,
     pub(crate) count: u64,
@@ -123,7 +123,7 @@ pub(crate) struct Span {
     pub(crate) line: u64,
 }
 
-impl Span {
+impl LogSpan {
     pub(super) fn at(time: Time, file: &Arc<str>, line: u64) -> Self {
         Self { first: time, last: time, count: 1, file: file.clone(), line }
     }
@@ -151,7 +151,7 @@ impl Span {
 
 #[derive(Debug, Serialize)]
 #[serde(rename_all = "camelCase")]
-pub(crate) struct Member {
+pub(crate) struct LoggedMember {
     /// If the logs have no name, this is a peer address, a host, an ID or a file name.
     pub(crate) name: String,
     /// The latest ID. A member gets a new one when it is replaced.
@@ -166,7 +166,7 @@ pub(crate) struct Member {
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) defragmenting_since: Option<Time>,
     #[serde(skip)]
-    pub(crate) activity: Vec<Activity>,
+    pub(crate) activity: Vec<SlowActivity>,
 }
 
 /// A start of a member, and what became of that process.
@@ -207,7 +207,7 @@ impl Start {
 
 /// The slowness of a member in a short period.
 #[derive(Debug, Clone, Copy)]
-pub(crate) struct Activity {
+pub(crate) struct SlowActivity {
     pub(crate) time: Time,
     pub(crate) slow_requests: u64,
     pub(crate) slow_syncs: u64,
@@ -216,7 +216,7 @@ pub(crate) struct Activity {
 /// What a problem did to the process.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 #[serde(rename_all = "kebab-case")]
-pub(crate) enum Phase {
+pub(crate) enum ProblemPhase {
     Exit,
     FailedStart,
     Running,
@@ -224,9 +224,9 @@ pub(crate) enum Phase {
 
 #[derive(Debug, Serialize)]
 #[serde(rename_all = "camelCase")]
-pub(crate) struct Problem {
+pub(crate) struct LogProblem {
     pub(crate) kind: CauseId,
-    pub(crate) phase: Phase,
+    pub(crate) phase: ProblemPhase,
     /// The member that logged it.
     pub(crate) member: String,
     pub(crate) peer: Option<String>,
@@ -242,7 +242,7 @@ pub(crate) struct Problem {
     #[serde(skip)]
     pub(crate) has_denied_write: bool,
     #[serde(flatten)]
-    pub(crate) span: Span,
+    pub(crate) span: LogSpan,
     /// The time of the record that shows the end, if there is one.
     pub(crate) ended: Option<Time>,
     /// A problem that ended and came back has several periods.
@@ -290,14 +290,14 @@ pub(crate) enum EventKind {
 }
 
 #[derive(Debug, Serialize)]
-pub(crate) struct Event {
+pub(crate) struct LogEvent {
     pub(crate) kind: EventKind,
     /// The member that it happened to.
     pub(crate) member: String,
     /// The rest of a sentence that starts with the member's name.
     pub(crate) text: String,
     #[serde(flatten)]
-    pub(crate) span: Span,
+    pub(crate) span: LogSpan,
 }
 
 /// How a member came to lead.
@@ -339,7 +339,7 @@ pub(crate) struct SlowMethod {
     /// The name in the gRPC API, such as `Range`.
     pub(crate) method: String,
     #[serde(flatten)]
-    pub(crate) span: Span,
+    pub(crate) span: LogSpan,
     #[serde(rename = "longestSeconds", serialize_with = "seconds")]
     pub(crate) longest: Option<Duration>,
     /// The host that sent the most. etcd logs it only for the slowest requests.
@@ -353,7 +353,7 @@ pub(crate) struct Expensive {
     /// With etcd's escapes. It is empty for the whole key space, and `None` if it was not logged.
     pub(crate) prefix: Option<String>,
     #[serde(flatten)]
-    pub(crate) span: Span,
+    pub(crate) span: LogSpan,
     pub(crate) total_bytes: u64,
     pub(crate) max_bytes: u64,
     pub(crate) max_keys: u64,

@@ -1,16 +1,16 @@
 //! Checks the elections, the links between the members and the load, from the metrics.
 
-use super::checks::{Check, note_unchecked};
+use super::checks::{ClusterCheck, note_unchecked};
 use super::disk::{is_paused, slowness};
-use super::finding::Finding;
-use super::survey::{Member, State, Survey, names};
+use super::finding::ClusterFinding;
+use super::survey::{ClusterSurvey, State, SurveyedMember, names};
 use crate::base::causes::CauseId;
 use crate::base::excerpt::Url;
 use crate::base::text::count;
 use crate::base::text::size::humanize;
 use crate::client::prometheus::Histogram;
 use crate::deployment::server_log::MAX_TRANSFERS;
-use crate::doctor::Severity;
+use crate::doctor::DoctorSeverity;
 use crate::doctor::elections::many_elections;
 use crate::ops::survey::Sample;
 
@@ -30,36 +30,41 @@ const SNAPSHOT_CHUNK_BYTES: u64 = 32 << 10;
 const MANY_SLOW_REQUESTS: u64 = 3;
 
 /// Returns the finding of a check that found nothing in the samples.
-fn passed(survey: &Survey, check: Check, message: &str) -> Finding {
+fn passed(survey: &ClusterSurvey, check: ClusterCheck, message: &str) -> ClusterFinding {
     let missing: Vec<_> = survey.members.iter().filter(|it| it.sample().is_none()).collect();
     if missing.len() == survey.members.len() {
-        return Finding::new(check, Severity::Skipped, "there is no sample of the metrics");
+        return ClusterFinding::new(
+            check,
+            DoctorSeverity::Skipped,
+            "there is no sample of the metrics",
+        );
     }
-    note_unchecked(Finding::new(check, Severity::Ok, message), &missing)
+    note_unchecked(ClusterFinding::new(check, DoctorSeverity::Ok, message), &missing)
 }
 
-pub(super) fn elections(survey: &Survey, now: i64) -> Finding {
+pub(super) fn elections(survey: &ClusterSurvey, now: i64) -> ClusterFinding {
     let limit = many_elections(survey.voter_ids().len());
     let views =
         survey.reachable().filter_map(|(member, state)| leader_changes(member, state, limit, now));
-    let finding = |severity, message: String| Finding::new(Check::Elections, severity, message);
+    let finding =
+        |severity, message: String| ClusterFinding::new(ClusterCheck::Elections, severity, message);
     let Some((is_frequent, _, message)) = views.max() else {
-        return finding(Severity::Skipped, "no member reports its leader changes".to_owned());
+        return finding(DoctorSeverity::Skipped, "no member reports its leader changes".to_owned());
     };
     if is_frequent {
-        return finding(Severity::Warning, message).hint(
+        return finding(DoctorSeverity::Warning, message).hint(
             "each election interrupts writes; unless maintenance explains them, look for disk \
              stalls, a CPU limit or packet loss at the times that the logs show",
         );
     }
-    let is_unread = |member: &&Member| member.state.is_err() || member.metrics.is_none();
+    let is_unread = |member: &&SurveyedMember| member.state.is_err() || member.metrics.is_none();
     let unread: Vec<_> = survey.members.iter().filter(is_unread).collect();
-    note_unchecked(finding(Severity::Ok, message), &unread)
+    note_unchecked(finding(DoctorSeverity::Ok, message), &unread)
 }
 
 /// Returns whether the leader changes that a member saw reach `limit`, their number, and a message.
 fn leader_changes(
-    member: &Member,
+    member: &SurveyedMember,
     state: &State,
     limit: u64,
     now: i64,
@@ -82,7 +87,11 @@ fn leader_changes(
 }
 
 /// Explains why `peer` does not serve, if another member was sending it a snapshot during the sample.
-pub(super) fn transfer(survey: &Survey, peer: &Member, check: Check) -> Option<Finding> {
+pub(super) fn transfer(
+    survey: &ClusterSurvey,
+    peer: &SurveyedMember,
+    check: ClusterCheck,
+) -> Option<ClusterFinding> {
     let id = format!("{:x}", peer.id);
     let name = &peer.name;
     let (_, sender) = survey.samples().find(|(_, sample)| sample.sends_snapshot_to(peer.id))?;
@@ -90,17 +99,19 @@ pub(super) fn transfer(survey: &Survey, peer: &Member, check: Check) -> Option<F
     let [_, failures] = sender.values(FAILED_TRANSFERS, &[("To", &id)]);
     Some(if failures < MAX_TRANSFERS.into() {
         let message = format!("{name} receives a snapshot, and serves no clients yet");
-        let finding = Finding::new(check, Severity::Warning, message);
-        Finding { snapshot_receiver: Some(peer.id), ..finding }
+        let finding = ClusterFinding::new(check, DoctorSeverity::Warning, message);
+        ClusterFinding { snapshot_receiver: Some(peer.id), ..finding }
             .caused_by(CauseId::LaggingMember)
             .hint("wait until the transfer has finished")
     } else {
         let message =
             format!("{name} receives a snapshot, but {failures} earlier transfers to it failed");
-        Finding::new(check, Severity::Error, message).caused_by(CauseId::NotJoined).hint(
-            "wait for this transfer; if it also fails, check the member's free disk space and \
+        ClusterFinding::new(check, DoctorSeverity::Error, message)
+            .caused_by(CauseId::NotJoined)
+            .hint(
+                "wait for this transfer; if it also fails, check the member's free disk space and \
              its link to the leader",
-        )
+            )
     })
 }
 
@@ -108,7 +119,10 @@ pub(super) fn transfer(survey: &Survey, peer: &Member, check: Check) -> Option<F
 ///
 /// Such a member gets the leader's messages on a connection that it opens itself. A snapshot needs a
 /// connection from the leader, so it never arrives.
-pub(super) fn closed_peer_port(survey: &Survey, peer: &Member) -> Option<Finding> {
+pub(super) fn closed_peer_port(
+    survey: &ClusterSurvey,
+    peer: &SurveyedMember,
+) -> Option<ClusterFinding> {
     let leader = survey.member(survey.leader()?.1)?;
     let sample = leader.sample().filter(|it| it.link(peer.id) == [false; 2])?;
     let [_, failures] = sample.values(FAILED_TRANSFERS, &[("To", &format!("{:x}", peer.id))]);
@@ -126,7 +140,7 @@ pub(super) fn closed_peer_port(survey: &Survey, peer: &Member) -> Option<Finding
     if failures > 0.0 {
         message += &format!(", and {} to it failed", count(failures as u64, "snapshot transfer"));
     }
-    let finding = Finding::new(Check::Reachability, Severity::Error, message);
+    let finding = ClusterFinding::new(ClusterCheck::Reachability, DoctorSeverity::Error, message);
     Some(finding.caused_by(CauseId::UnreachablePeer).hint(
         "open that port in the firewall for all members, and check its --listen-peer-urls and its \
          peer certificate; it then catches up by itself",
@@ -134,7 +148,10 @@ pub(super) fn closed_peer_port(survey: &Survey, peer: &Member) -> Option<Finding
 }
 
 /// Returns the leader, if `member` fails and gets none of its heartbeats.
-fn unheard_leader<'s>(survey: &'s Survey, member: &Member) -> Option<&'s Member> {
+fn unheard_leader<'s>(
+    survey: &'s ClusterSurvey,
+    member: &SurveyedMember,
+) -> Option<&'s SurveyedMember> {
     let leader = survey.member(survey.leader()?.1).filter(|leader| survey.is_active(leader))?;
     let sample = member.sample().filter(|sample| sample.seconds >= 1.0)?;
     if member.state.is_err() || survey.is_active(member) || sample.has_heard(leader.id) {
@@ -145,7 +162,10 @@ fn unheard_leader<'s>(survey: &'s Survey, member: &Member) -> Option<&'s Member>
 
 /// Returns the round trips to `peer`, and the period that they cover. etcd records one only every
 /// 30 seconds, so a short sample usually has none.
-fn round_trips(member: &Member, peer: &Member) -> Option<(Histogram, &'static str)> {
+fn round_trips(
+    member: &SurveyedMember,
+    peer: &SurveyedMember,
+) -> Option<(Histogram, &'static str)> {
     let id = format!("{:x}", peer.id);
     let filter = [("To", id.as_str())];
     let all = member.metrics.as_ref()?.histogram(ROUND_TRIP, &filter);
@@ -156,7 +176,7 @@ fn round_trips(member: &Member, peer: &Member) -> Option<(Histogram, &'static st
     if recent.count > 0 { Some((recent, RECENT)) } else { Some((all, "since the start")) }
 }
 
-fn slow_link(member: &Member, peer: &Member) -> Option<String> {
+fn slow_link(member: &SurveyedMember, peer: &SurveyedMember) -> Option<String> {
     let (trips, period) = round_trips(member, peer)?;
     // One outage can raise the mean, so most round trips must be in a slow bucket too.
     let is_steady = 4 * trips.count_above(MAX_ROUND_TRIP / 2.0) > 3 * trips.count;
@@ -167,16 +187,16 @@ fn slow_link(member: &Member, peer: &Member) -> Option<String> {
     Some(format!("{:.0} ms from {} to {} {period}", seconds * 1000.0, member.name, peer.name))
 }
 
-pub(super) fn peer_links(survey: &Survey, now: i64) -> Vec<Finding> {
+pub(super) fn peer_links(survey: &ClusterSurvey, now: i64) -> Vec<ClusterFinding> {
     if survey.reachable().count() < 2 {
-        return vec![Finding::new(
-            Check::PeerLinks,
-            Severity::Skipped,
+        return vec![ClusterFinding::new(
+            ClusterCheck::PeerLinks,
+            DoctorSeverity::Skipped,
             "no second member is reachable",
         )];
     }
     // The members need a moment to dial one that has just started.
-    let is_new = |member: &Member| {
+    let is_new = |member: &SurveyedMember| {
         let uptime = member.metrics.as_ref().and_then(|metrics| metrics.uptime(now));
         uptime.is_some_and(|uptime| uptime.is_under(15))
     };
@@ -200,7 +220,8 @@ pub(super) fn peer_links(survey: &Survey, now: i64) -> Vec<Finding> {
         let running = up.iter().filter(|it| !is_paused(survey, member) && !is_paused(survey, it));
         slow.extend(running.filter_map(|peer| slow_link(member, peer)));
     }
-    let warning = |message| Finding::new(Check::PeerLinks, Severity::Warning, message);
+    let warning =
+        |message| ClusterFinding::new(ClusterCheck::PeerLinks, DoctorSeverity::Warning, message);
     let mut findings = Vec::new();
     if !missing.is_empty() {
         let hint = "check the firewalls, routes and certificates between their peer URLs";
@@ -216,12 +237,12 @@ pub(super) fn peer_links(survey: &Survey, now: i64) -> Vec<Finding> {
         } else {
             "no member reports a missing link; the present latency needs --sample 35s"
         };
-        findings.push(passed(survey, Check::PeerLinks, message));
+        findings.push(passed(survey, ClusterCheck::PeerLinks, message));
     }
     findings
 }
 
-pub(super) fn load(survey: &Survey) -> Finding {
+pub(super) fn load(survey: &ClusterSurvey) -> ClusterFinding {
     // One slow member delays the requests of all members, and another check names it.
     let is_explained = survey.leader().is_none()
         || survey.members.iter().any(|it| is_paused(survey, it) || slowness(it).is_some());
@@ -239,7 +260,7 @@ pub(super) fn load(survey: &Survey) -> Finding {
         }
     }
     if problems.is_empty() {
-        return passed(survey, Check::Load, "no heavy reads during the sample");
+        return passed(survey, ClusterCheck::Load, "no heavy reads during the sample");
     }
     let hint = if has_heavy_reads {
         "the \"took too long\" lines of its log name the keys; if a longer --sample confirms \
@@ -248,7 +269,7 @@ pub(super) fn load(survey: &Survey) -> Finding {
         "the metrics do not show why; `ekutl logs` on its log lists the slow requests by \
          method and client, and their waits for the leader"
     };
-    Finding::new(Check::Load, Severity::Warning, problems.join("; ")).hint(hint)
+    ClusterFinding::new(ClusterCheck::Load, DoctorSeverity::Warning, problems.join("; ")).hint(hint)
 }
 
 fn heavy_reads(sample: Sample<'_>) -> Option<String> {

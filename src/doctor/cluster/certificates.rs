@@ -2,20 +2,20 @@
 
 use std::path::{Path, PathBuf};
 
-use super::checks::{Check, group};
-use super::finding::Finding;
+use super::checks::{ClusterCheck, group};
+use super::finding::ClusterFinding;
 use super::peer_certificates;
-use super::survey::{Member, Survey, names};
+use super::survey::{ClusterSurvey, SurveyedMember, names};
 use crate::base::excerpt::Url;
-use crate::base::tls::{Chain, Distrust, PemFile, Roots, Usage};
+use crate::base::tls::{CertificateChain, CertificateUsage, ChainDistrust, PemFile, Roots};
 use crate::client::Endpoint;
-use crate::doctor::Severity;
+use crate::doctor::DoctorSeverity;
 use crate::doctor::certificate::{Defect, Expiry, Requirements, defects};
 
 /// The certificates that the doctor itself uses.
 #[derive(Debug, Default)]
 pub(crate) struct LocalCertificates {
-    client: Option<(PathBuf, Chain)>,
+    client: Option<(PathBuf, CertificateChain)>,
     authorities: Option<(PathBuf, Roots)>,
 }
 
@@ -24,21 +24,26 @@ impl LocalCertificates {
     pub(crate) fn read(certificate: Option<&Path>, authorities: Option<&Path>) -> Self {
         let roots = |path| Roots::from_pem(&PemFile::read(path).ok()?).ok();
         Self {
-            client: certificate.and_then(|path| Some((path.into(), Chain::read(path).ok()?))),
+            client: certificate
+                .and_then(|path| Some((path.into(), CertificateChain::read(path).ok()?))),
             authorities: authorities.and_then(|path| Some((path.into(), roots(path)?))),
         }
     }
 
     /// Returns the CAs, if they vouch for `chain`.
-    pub(super) fn roots_of(&self, chain: &Chain, now: i64) -> Option<&Roots> {
-        self.roots().filter(|roots| chain.verify(roots, Usage::Server, now).is_ok())
+    pub(super) fn roots_of(&self, chain: &CertificateChain, now: i64) -> Option<&Roots> {
+        self.roots().filter(|roots| chain.verify(roots, CertificateUsage::Server, now).is_ok())
     }
 
     /// Returns whether one of the CAs signed `chain`, or `None` if that cannot be told.
-    pub(super) fn is_issuer_of(&self, chain: &Chain, now: i64) -> Option<bool> {
-        match chain.verify(self.roots()?, Usage::Server, now.min(chain.leaf.not_after - 1)) {
+    pub(super) fn is_issuer_of(&self, chain: &CertificateChain, now: i64) -> Option<bool> {
+        match chain.verify(
+            self.roots()?,
+            CertificateUsage::Server,
+            now.min(chain.leaf.not_after - 1),
+        ) {
             Ok(()) => Some(true),
-            Err(Distrust::UnknownAuthority) => Some(false),
+            Err(ChainDistrust::UnknownAuthority) => Some(false),
             Err(_) => None,
         }
     }
@@ -57,7 +62,7 @@ impl LocalCertificates {
     }
 
     /// Reports the defects. If a member has accepted the connection, only an expiry matters.
-    pub(crate) fn check(&self, is_accepted: bool, now: i64) -> Vec<Finding> {
+    pub(crate) fn check(&self, is_accepted: bool, now: i64) -> Vec<ClusterFinding> {
         let mut findings = Vec::new();
         if let Some((path, _)) = &self.authorities
             && let Some(expiry) = self.authority_expiry().and_then(|at| Expiry::if_due(at, now))
@@ -69,7 +74,8 @@ impl LocalCertificates {
         }
         if let Some((path, chain)) = &self.client {
             // The members may trust another CA for their clients than the one that signed them.
-            let required = Requirements { usages: &[Usage::Client], ..Requirements::default() };
+            let required =
+                Requirements { usages: &[CertificateUsage::Client], ..Requirements::default() };
             let mut found = defects(chain, required, now);
             if is_accepted {
                 found.retain(|defect| !defect.is_fatal() || matches!(defect, Defect::Expiry(_)));
@@ -84,7 +90,7 @@ impl LocalCertificates {
 /// A finding that does not name its certificate yet, so that several members can share it.
 #[derive(Debug, PartialEq, Eq)]
 pub(super) struct Problem {
-    pub(super) severity: Severity,
+    pub(super) severity: DoctorSeverity,
     /// Completes the sentence "the certificate ...".
     pub(super) text: String,
     pub(super) hint: String,
@@ -92,7 +98,8 @@ pub(super) struct Problem {
 
 impl From<Defect> for Problem {
     fn from(defect: Defect) -> Self {
-        let severity = if defect.is_fatal() { Severity::Error } else { Severity::Warning };
+        let severity =
+            if defect.is_fatal() { DoctorSeverity::Error } else { DoctorSeverity::Warning };
         Self { severity, text: defect.to_string(), hint: defect.remedy() }
     }
 }
@@ -108,16 +115,20 @@ impl Problem {
         problem
     }
 
-    pub(super) fn about(self, subject: &str) -> Finding {
-        Finding::new(Check::Certificates, self.severity, format!("{subject} {}", self.text))
-            .hint(self.hint)
+    pub(super) fn about(self, subject: &str) -> ClusterFinding {
+        ClusterFinding::new(
+            ClusterCheck::Certificates,
+            self.severity,
+            format!("{subject} {}", self.text),
+        )
+        .hint(self.hint)
     }
 }
 
 /// Judges the certificate of a client port. `rejected_for` is the host name, if this client refused
 /// the certificate. Otherwise only the dates are left to check.
 pub(super) fn server_problems(
-    chain: &Chain,
+    chain: &CertificateChain,
     rejected_for: Option<&str>,
     local: &LocalCertificates,
     now: i64,
@@ -125,7 +136,7 @@ pub(super) fn server_problems(
     let hosts = Vec::from_iter(rejected_for.map(str::to_owned));
     let roots = if rejected_for.is_some() { local.roots() } else { local.roots_of(chain, now) };
     let usages: &[_] =
-        if rejected_for.is_some() || roots.is_some() { &[Usage::Server] } else { &[] };
+        if rejected_for.is_some() || roots.is_some() { &[CertificateUsage::Server] } else { &[] };
     let found = defects(chain, Requirements { usages, hosts: &hosts, roots }, now);
     let problems = found.into_iter().filter(|defect| !local.explains(defect)).map(|defect| {
         let alternative = match defect {
@@ -141,7 +152,11 @@ pub(super) fn server_problems(
     problems.collect()
 }
 
-pub(super) fn check(survey: &Survey, local: &LocalCertificates, now: i64) -> Vec<Finding> {
+pub(super) fn check(
+    survey: &ClusterSurvey,
+    local: &LocalCertificates,
+    now: i64,
+) -> Vec<ClusterFinding> {
     let mut problems = Vec::new();
     for member in &survey.members {
         let found = peer_certificates::problems(survey, member, local, now);
@@ -157,27 +172,29 @@ pub(super) fn check(survey: &Survey, local: &LocalCertificates, now: i64) -> Vec
         problem.about(&format!("the {role} certificate of {}", names(&members)))
     }));
     let gaps = unchecked(survey, local, now);
-    let finding = |severity, message: String| Finding::new(Check::Certificates, severity, message);
+    let finding = |severity, message: String| {
+        ClusterFinding::new(ClusterCheck::Certificates, severity, message)
+    };
     if findings.is_empty()
         && let Some((at, name)) = first_expiry(survey, local)
     {
         let gaps = gaps.map(|gaps| format!(" (not checked: {gaps})")).unwrap_or_default();
         let message = format!("the first to renew is {name}, which {}{gaps}", Expiry { at, now });
-        findings.push(finding(Severity::Ok, message));
+        findings.push(finding(DoctorSeverity::Ok, message));
     } else if let Some(gaps) = gaps {
-        findings.push(finding(Severity::Skipped, format!("not checked: {gaps}")));
+        findings.push(finding(DoctorSeverity::Skipped, format!("not checked: {gaps}")));
     } else if findings.is_empty() {
         let message = "the connections use no certificate to check".to_owned();
-        findings.push(finding(Severity::Skipped, message));
+        findings.push(finding(DoctorSeverity::Skipped, message));
     }
     findings
 }
 
-fn first_expiry(survey: &Survey, local: &LocalCertificates) -> Option<(i64, String)> {
+fn first_expiry(survey: &ClusterSurvey, local: &LocalCertificates) -> Option<(i64, String)> {
     let mut all =
         Vec::from_iter(local.authority_expiry().map(|at| (at, "the CA certificate".into())));
-    let mut add = |chain: Option<&Chain>, name: String| {
-        let intermediate = chain.and_then(Chain::intermediate_expiry);
+    let mut add = |chain: Option<&CertificateChain>, name: String| {
+        let intermediate = chain.and_then(CertificateChain::intermediate_expiry);
         all.extend(intermediate.map(|at| (at, format!("the issuer of {name}"))));
         all.extend(chain.map(|chain| (chain.leaf.not_after, name)));
     };
@@ -191,10 +208,10 @@ fn first_expiry(survey: &Survey, local: &LocalCertificates) -> Option<(i64, Stri
 }
 
 /// Names the certificates that exist, but that the doctor did not see.
-fn unchecked(survey: &Survey, local: &LocalCertificates, now: i64) -> Option<String> {
+fn unchecked(survey: &ClusterSurvey, local: &LocalCertificates, now: i64) -> Option<String> {
     let is_tls = |url: &Url| Endpoint::of(url).tls;
     let mut gaps = Vec::new();
-    let mut add_gap = |subject: &str, applies: &dyn Fn(&Member) -> bool| {
+    let mut add_gap = |subject: &str, applies: &dyn Fn(&SurveyedMember) -> bool| {
         let members: Vec<_> = survey.members.iter().filter(|member| applies(member)).collect();
         if !members.is_empty() {
             gaps.push(format!("{subject} of {}", names(&members)));

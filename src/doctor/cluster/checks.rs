@@ -5,14 +5,14 @@ use std::cmp::Reverse;
 use serde::{Serialize, Serializer};
 
 use super::certificates::{self, LocalCertificates};
-use super::finding::Finding;
-use super::survey::{Member, State, Survey, names};
+use super::finding::ClusterFinding;
+use super::survey::{ClusterSurvey, State, SurveyedMember, names};
 use super::{
     activity, client_urls, disk, gateway, integrity, membership, peers, reachability, space,
     upgrade, versions,
 };
 use crate::base::causes::CauseId;
-use crate::doctor::Severity;
+use crate::doctor::DoctorSeverity;
 pub(super) use crate::ops::survey::METRICS_HINT;
 
 /// The lag check warns if a member has more than this many committed entries left to apply. At a
@@ -21,7 +21,7 @@ const MAX_LAG: u64 = 1000;
 
 /// A check of a cluster.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Check {
+pub(crate) enum ClusterCheck {
     Alarms,
     Certificates,
     ClientUrls,
@@ -48,7 +48,7 @@ pub(crate) enum Check {
     Writes,
 }
 
-impl Check {
+impl ClusterCheck {
     /// Returns the name, which scripts may match, and the usual causes of an error and a warning.
     fn entry(self) -> (&'static str, [CauseId; 2]) {
         use CauseId::*;
@@ -84,24 +84,28 @@ impl Check {
         self.entry().0
     }
 
-    pub(super) fn usual_cause(self, severity: Severity) -> Option<CauseId> {
+    pub(super) fn usual_cause(self, severity: DoctorSeverity) -> Option<CauseId> {
         let [error, warning] = self.entry().1;
         match severity {
-            Severity::Error => Some(error),
-            Severity::Warning => Some(warning),
-            Severity::Ok | Severity::Skipped => None,
+            DoctorSeverity::Error => Some(error),
+            DoctorSeverity::Warning => Some(warning),
+            DoctorSeverity::Ok | DoctorSeverity::Skipped => None,
         }
     }
 }
 
-impl Serialize for Check {
+impl Serialize for ClusterCheck {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         serializer.serialize_str(self.name())
     }
 }
 
 /// Runs every check. `now` is in Unix seconds.
-pub(crate) fn diagnose(survey: &Survey, local: &LocalCertificates, now: i64) -> Vec<Finding> {
+pub(crate) fn diagnose(
+    survey: &ClusterSurvey,
+    local: &LocalCertificates,
+    now: i64,
+) -> Vec<ClusterFinding> {
     let down = survey.unreachable();
     let qualify = |finding| note_unchecked(finding, &down);
     let unhashed: Vec<_> =
@@ -136,12 +140,12 @@ pub(crate) fn diagnose(survey: &Survey, local: &LocalCertificates, now: i64) -> 
 }
 
 /// Orders errors before warnings, and then causes before their symptoms.
-pub(crate) fn urgency(finding: &Finding) -> impl Ord + use<> {
+pub(crate) fn urgency(finding: &ClusterFinding) -> impl Ord + use<> {
     (Reverse(finding.severity), finding.cause)
 }
 
 /// Returns the problem to fix first.
-pub(crate) fn most_urgent(findings: &[Finding]) -> Option<&Finding> {
+pub(crate) fn most_urgent(findings: &[ClusterFinding]) -> Option<&ClusterFinding> {
     use CauseId::{BadPeerLink, NoLeader, ReadTimeout, SlowSync, WrongPeerUrl};
     let first = |test: fn(CauseId) -> bool| {
         findings.iter().filter(|it| it.cause.is_some_and(test)).min_by_key(|it| urgency(it))
@@ -156,88 +160,99 @@ pub(crate) fn most_urgent(findings: &[Finding]) -> Option<&Finding> {
     }
 }
 
-pub(super) fn note_unchecked(mut finding: Finding, members: &[&Member]) -> Finding {
-    if finding.severity == Severity::Ok && !members.is_empty() {
+pub(super) fn note_unchecked(
+    mut finding: ClusterFinding,
+    members: &[&SurveyedMember],
+) -> ClusterFinding {
+    if finding.severity == DoctorSeverity::Ok && !members.is_empty() {
         finding.message += &format!(" (not checked: {})", names(members));
     }
     finding
 }
 
 /// The bypasses of a release matter only if authentication is on.
-fn unknown_authentication(survey: &Survey) -> Option<Finding> {
+fn unknown_authentication(survey: &ClusterSurvey) -> Option<ClusterFinding> {
     let reason = survey.authentication_gap.as_ref()?;
     let message = format!(
         "this release has known authorization bypasses; cannot tell whether authentication is \
          on: {reason}"
     );
-    Some(Finding::new(Check::Versions, Severity::Skipped, message))
+    Some(ClusterFinding::new(ClusterCheck::Versions, DoctorSeverity::Skipped, message))
 }
 
-fn leader(survey: &Survey) -> Finding {
-    let finding = |severity, message| Finding::new(Check::Leader, severity, message);
+fn leader(survey: &ClusterSurvey) -> ClusterFinding {
+    let finding = |severity, message| ClusterFinding::new(ClusterCheck::Leader, severity, message);
     let Some((term, id)) = survey.leader() else {
         if !survey.roles().has_answering_voter {
             let message =
                 "no voter answers, and a learner does not notice a lost leader".to_owned();
-            return finding(Severity::Skipped, message).hint("add a voter to --endpoints");
+            return finding(DoctorSeverity::Skipped, message).hint("add a voter to --endpoints");
         }
         let message = "no reachable member has a leader, so writes to them fail".to_owned();
-        return finding(Severity::Error, message);
+        return finding(DoctorSeverity::Error, message);
     };
     let leader = survey.member(id).map_or_else(|| format!("{id:x}"), |member| member.name.clone());
     match names_where(survey, |_, state| state.status.leader != id) {
         None if survey.member(id).is_some_and(|member| member.state.is_err()) => finding(
-            Severity::Ok,
+            DoctorSeverity::Ok,
             format!("the reachable members follow {leader} in term {term} (not checked: {leader})"),
         ),
-        None => finding(Severity::Ok, format!("{leader} leads in term {term}")),
-        Some(others) => {
-            finding(Severity::Error, format!("the leader {leader} is not followed by {others}"))
-                .hint("check the network between the peer URLs, or try again after the election")
-        }
+        None => finding(DoctorSeverity::Ok, format!("{leader} leads in term {term}")),
+        Some(others) => finding(
+            DoctorSeverity::Error,
+            format!("the leader {leader} is not followed by {others}"),
+        )
+        .hint("check the network between the peer URLs, or try again after the election"),
     }
 }
 
-fn lag(survey: &Survey) -> Finding {
+fn lag(survey: &ClusterSurvey) -> ClusterFinding {
     let behind = describe(survey, |member, state| {
         let lag = state.lag.filter(|lag| *lag > MAX_LAG)?;
         Some(format!("{} is {lag} entries behind", member.name))
     });
     if let Some(message) = behind {
-        return Finding::new(Check::Lag, Severity::Warning, message)
+        return ClusterFinding::new(ClusterCheck::Lag, DoctorSeverity::Warning, message)
             .hint("check its disk, CPU and network");
     }
-    if !survey.members.iter().any(Member::is_leader) {
-        return Finding::new(Check::Lag, Severity::Skipped, "there is no leader to compare with");
+    if !survey.members.iter().any(SurveyedMember::is_leader) {
+        return ClusterFinding::new(
+            ClusterCheck::Lag,
+            DoctorSeverity::Skipped,
+            "there is no leader to compare with",
+        );
     }
     if let Some(names) = names_where(survey, |_, state| state.lag.is_none()) {
-        return Finding::new(
-            Check::Lag,
-            Severity::Skipped,
+        return ClusterFinding::new(
+            ClusterCheck::Lag,
+            DoctorSeverity::Skipped,
             format!("the applied index is unknown for {names}"),
         );
     }
     let largest = survey.reachable().filter_map(|(_, state)| state.lag).max().unwrap_or(0);
     let message =
         if largest == 0 { "none".to_owned() } else { format!("at most {largest} behind") };
-    Finding::new(Check::Lag, Severity::Ok, message)
+    ClusterFinding::new(ClusterCheck::Lag, DoctorSeverity::Ok, message)
 }
 
-fn alarms(survey: &Survey) -> Vec<Finding> {
+fn alarms(survey: &ClusterSurvey) -> Vec<ClusterFinding> {
     let mut findings = Vec::from_iter(integrity::corrupt_alarm(survey));
     findings.extend(space::nospace_alarm(survey));
     if findings.is_empty() {
         // A member without a leader does not learn of new alarms.
         let unknown = if survey.leader().is_some() { Vec::new() } else { survey.unreachable() };
-        findings.push(note_unchecked(Finding::new(Check::Alarms, Severity::Ok, "none"), &unknown));
+        findings.push(note_unchecked(
+            ClusterFinding::new(ClusterCheck::Alarms, DoctorSeverity::Ok, "none"),
+            &unknown,
+        ));
     }
     findings
 }
 
 /// Calls `problem` on each reachable member, and joins the messages. `None` if there are none.
 pub(super) fn describe(
-    survey: &Survey,
-    problem: impl Fn(&Member, &State) -> Option<String>,
+    survey: &ClusterSurvey,
+    problem: impl Fn(&SurveyedMember, &State) -> Option<String>,
 ) -> Option<String> {
     let parts: Vec<_> =
         survey.reachable().filter_map(|(member, state)| problem(member, state)).collect();
@@ -246,16 +261,16 @@ pub(super) fn describe(
 
 /// Lists the reachable members that pass `test`. `None` if there are none.
 pub(super) fn names_where(
-    survey: &Survey,
-    test: impl Fn(&Member, &State) -> bool,
+    survey: &ClusterSurvey,
+    test: impl Fn(&SurveyedMember, &State) -> bool,
 ) -> Option<String> {
     describe(survey, |member, state| test(member, state).then(|| member.name.clone()))
 }
 
 /// Groups members by a key, in order of first appearance.
 pub(super) fn group<'m, K: PartialEq>(
-    pairs: impl IntoIterator<Item = (K, &'m Member)>,
-) -> Vec<(K, Vec<&'m Member>)> {
+    pairs: impl IntoIterator<Item = (K, &'m SurveyedMember)>,
+) -> Vec<(K, Vec<&'m SurveyedMember>)> {
     let mut groups: Vec<(K, Vec<_>)> = Vec::new();
     for (key, member) in pairs {
         match groups.iter_mut().find(|(other, _)| *other == key) {

@@ -5,12 +5,12 @@ use std::time::Duration;
 
 use futures_util::future::join_all;
 
-use super::checks::Check;
-use super::finding::Finding;
-use super::survey::{Member, Survey};
+use super::checks::ClusterCheck;
+use super::finding::ClusterFinding;
+use super::survey::{ClusterSurvey, SurveyedMember};
 use crate::client::members::{Topology, advertises, display_name, same_address};
 use crate::client::{Cause, Client};
-use crate::doctor::Severity;
+use crate::doctor::DoctorSeverity;
 use crate::pb::etcdserverpb as pb;
 
 const PROBE_TIMEOUT: Duration = Duration::from_secs(2);
@@ -29,7 +29,11 @@ enum Verdict {
     Wrong(String),
 }
 
-pub(super) async fn examine(client: &Client, topology: &Topology, found: &[Member]) -> ClientUrls {
+pub(super) async fn examine(
+    client: &Client,
+    topology: &Topology,
+    found: &[SurveyedMember],
+) -> ClientUrls {
     let is_outside = found.iter().any(|member| member.is_out_of_reach);
     let listed = topology.members.iter().zip(found);
     let urls: Vec<_> = listed
@@ -55,7 +59,7 @@ async fn judge(
     client: &Client,
     topology: &Topology,
     listed: &pb::Member,
-    found: &Member,
+    found: &SurveyedMember,
     url: &str,
     is_outside: bool,
 ) -> Verdict {
@@ -91,14 +95,16 @@ async fn judge(
     }
 }
 
-pub(super) fn check(survey: &Survey) -> Finding {
-    let finding = |severity, message: String| Finding::new(Check::ClientUrls, severity, message);
+pub(super) fn check(survey: &ClusterSurvey) -> ClusterFinding {
+    let finding = |severity, message: String| {
+        ClusterFinding::new(ClusterCheck::ClientUrls, severity, message)
+    };
     let ClientUrls { problems, unchecked } = &survey.client_urls;
     if survey.member_list_error.is_some() {
-        return finding(Severity::Skipped, "the members cannot be listed".to_owned());
+        return finding(DoctorSeverity::Skipped, "the members cannot be listed".to_owned());
     }
     if !problems.is_empty() {
-        return finding(Severity::Warning, problems.join("; ")).hint(
+        return finding(DoctorSeverity::Warning, problems.join("; ")).hint(
             "etcdctl --cluster and clients that sync their endpoints use these URLs; give each \
              member its own client address in --advertise-client-urls",
         );
@@ -107,5 +113,5 @@ pub(super) fn check(survey: &Survey) -> Finding {
     if !unchecked.is_empty() {
         message += &format!(" (not checked: {})", unchecked.join(", "));
     }
-    finding(Severity::Ok, message)
+    finding(DoctorSeverity::Ok, message)
 }

@@ -10,7 +10,7 @@ use std::time::Duration;
 use futures_util::future::join_all;
 use tokio::time::Instant;
 
-use super::survey::Member;
+use super::survey::SurveyedMember;
 use crate::client::members::{header, reason};
 use crate::client::{Client, Error};
 use crate::doctor::agreement::{Agreement, Progress, Relation};
@@ -79,12 +79,12 @@ impl From<String> for Failure {
 
 /// Consecutive status replies of one member. There are at least two.
 struct Samples<'m> {
-    member: &'m Member,
+    member: &'m SurveyedMember,
     replies: Vec<StatusResponse>,
 }
 
 impl<'m> Samples<'m> {
-    async fn take(client: &Client, member: &'m Member) -> Result<Self, String> {
+    async fn take(client: &Client, member: &'m SurveyedMember) -> Result<Self, String> {
         let mut replies = Vec::new();
         for _ in 0..SAMPLES_PER_ROUND {
             replies.push(member.status(client).await?);
@@ -121,7 +121,11 @@ pub(super) fn shortfall(low: &[StatusResponse], high: &[StatusResponse]) -> Opti
     })
 }
 
-pub(super) async fn compare(client: &Client, members: &[Member], policy: HashPolicy) -> Comparison {
+pub(super) async fn compare(
+    client: &Client,
+    members: &[SurveyedMember],
+    policy: HashPolicy,
+) -> Comparison {
     let voters = members.iter().filter(|member| !member.is_learner);
     let mut statuses = voters.flat_map(|member| &member.state).map(|state| &state.status);
     let omission = match policy {
@@ -152,7 +156,7 @@ pub(super) async fn compare(client: &Client, members: &[Member], policy: HashPol
 struct Run<'a> {
     client: &'a Client,
     /// The members that have not failed a request.
-    members: Vec<&'a Member>,
+    members: Vec<&'a SurveyedMember>,
     result: Comparison,
     /// The pairs whose hashes differed once. An unfinished compaction can cause a single mismatch.
     mismatches: BTreeSet<[u64; 2]>,
@@ -160,7 +164,7 @@ struct Run<'a> {
 }
 
 impl<'a> Run<'a> {
-    fn give_up_on(&mut self, member: &Member, Failure { reason, is_denied, .. }: Failure) {
+    fn give_up_on(&mut self, member: &SurveyedMember, Failure { reason, is_denied, .. }: Failure) {
         self.members.retain(|other| other.id != member.id);
         if self.failure.is_none() {
             self.failure = Some(format!("cannot hash {}: {reason}", member.name));
@@ -243,7 +247,7 @@ impl<'a> Run<'a> {
 
     fn relate(
         &mut self,
-        [a, b]: [&Member; 2],
+        [a, b]: [&SurveyedMember; 2],
         hashes: Option<(&KeyHash, &KeyHash)>,
     ) -> Result<Relation, String> {
         let Some((one, other)) = hashes.filter(|(one, other)| one.revision == other.revision)
@@ -271,7 +275,7 @@ impl<'a> Run<'a> {
     }
 }
 
-fn is_stalled(member: &Member) -> bool {
+fn is_stalled(member: &SurveyedMember) -> bool {
     member.state.as_ref().is_ok_and(|state| state.stall().is_some())
 }
 
@@ -279,7 +283,7 @@ fn is_stalled(member: &Member) -> bool {
 /// for a compacted or future revision.
 async fn key_hash(
     client: &Client,
-    member: &Member,
+    member: &SurveyedMember,
     revision: i64,
     was_idle: bool,
 ) -> Result<Option<KeyHash>, Failure> {

@@ -2,12 +2,12 @@
 //!
 //! The limits are bucket bounds of etcd's histograms, in seconds.
 
-use super::checks::{Check, METRICS_HINT, names_where, note_unchecked};
-use super::finding::Finding;
-use super::survey::{Member, State, Survey};
+use super::checks::{ClusterCheck, METRICS_HINT, names_where, note_unchecked};
+use super::finding::ClusterFinding;
+use super::survey::{ClusterSurvey, State, SurveyedMember};
 use crate::base::causes::CauseId;
 use crate::base::text::count;
-use crate::doctor::Severity;
+use crate::doctor::DoctorSeverity;
 use crate::ops::survey::{FSYNC, Liveness, Sample};
 
 const COMMIT: &str = "etcd_disk_backend_commit_duration_seconds";
@@ -41,14 +41,14 @@ fn recurs(events: u64, sample: Sample<'_>) -> bool {
 }
 
 /// Returns how often the member was late as the leader. etcd counts once for each follower.
-fn late_heartbeats(survey: &Survey, sample: Sample<'_>) -> u64 {
+fn late_heartbeats(survey: &ClusterSurvey, sample: Sample<'_>) -> u64 {
     sample.increase(LATE_HEARTBEATS, &[]).div_ceil(survey.members.len().max(2) as u64 - 1)
 }
 
 /// Returns whether the member's heartbeats are late although its disk is fast.
 ///
 /// A pause that begins during an fsync counts toward that fsync, so a few long ones prove nothing.
-pub(super) fn is_paused(survey: &Survey, member: &Member) -> bool {
+pub(super) fn is_paused(survey: &ClusterSurvey, member: &SurveyedMember) -> bool {
     member.sample().is_some_and(|sample| {
         let late = late_heartbeats(survey, sample);
         let fsyncs = sample.histogram(FSYNC, &[]);
@@ -58,7 +58,7 @@ pub(super) fn is_paused(survey: &Survey, member: &Member) -> bool {
 }
 
 /// Describes what is slow about the member's disk during the sample.
-pub(super) fn slowness(member: &Member) -> Option<String> {
+pub(super) fn slowness(member: &SurveyedMember) -> Option<String> {
     let sample = member.sample()?;
     let slow = [
         describe_slow_writes(sample, FSYNC, "WAL fsync", MAX_MEDIAN_FSYNC),
@@ -90,12 +90,12 @@ fn describe_slow_writes(
 ///
 /// The loop that syncs the WAL also sends the messages, so a member with a stuck disk does not even
 /// answer heartbeats. One that answers them and syncs nothing has received no entries.
-fn takes_part_in_raft(survey: &Survey, member: &Member, sample: Sample<'_>) -> bool {
+fn takes_part_in_raft(survey: &ClusterSurvey, member: &SurveyedMember, sample: Sample<'_>) -> bool {
     let is_heard =
         survey.samples().any(|(peer, it)| peer.id != member.id && it.has_heard(member.id));
     // The messages may be lost on their way. The sender's counter includes the keepalives.
     let keepalives = 2.0 * (sample.seconds / KEEPALIVE_INTERVAL).ceil() * KEEPALIVE_BYTES;
-    let has_sent_to = |peer: &Member| {
+    let has_sent_to = |peer: &SurveyedMember| {
         let id = format!("{:x}", peer.id);
         sample.increase("etcd_network_peer_sent_bytes_total", &[("To", &id)]) as f64 > keepalives
     };
@@ -103,7 +103,7 @@ fn takes_part_in_raft(survey: &Survey, member: &Member, sample: Sample<'_>) -> b
 }
 
 /// Returns whether writes made no progress. etcd records an fsync only when it ends.
-fn is_stuck(survey: &Survey, member: &Member, state: &State) -> bool {
+fn is_stuck(survey: &ClusterSurvey, member: &SurveyedMember, state: &State) -> bool {
     let Some(sample) = member.sample() else { return false };
     // A proposal that gets no reply stays pending until its timeout, also on an idle member. A
     // linearizable read needs the loop that syncs the WAL, so it rules out a stuck disk.
@@ -123,7 +123,7 @@ fn has_waiting_writes(sample: Sample<'_>) -> bool {
 
 /// Returns whether the member fails and writes nothing, although the cluster has moved on and its
 /// connections were stable.
-fn is_hung(survey: &Survey, member: &Member, state: &State) -> bool {
+fn is_hung(survey: &ClusterSurvey, member: &SurveyedMember, state: &State) -> bool {
     let Some(sample) = member.sample() else { return false };
     let has_synced = |sample: Sample<'_>| sample.histogram(FSYNC, &[]).count > 0;
     let others = || survey.samples().filter(|(other, _)| survey.is_active(other)).map(|(_, it)| it);
@@ -141,7 +141,7 @@ fn is_hung(survey: &Survey, member: &Member, state: &State) -> bool {
         && survey.members.iter().any(|peer| survey.is_active(peer) && sample.has_heard(peer.id))
 }
 
-fn p99(member: &Member) -> Option<f64> {
+fn p99(member: &SurveyedMember) -> Option<f64> {
     let fsyncs = member.metrics.as_ref()?.histogram(FSYNC, &[]);
     if fsyncs.count < MIN_P99_SAMPLES {
         return None;
@@ -150,7 +150,7 @@ fn p99(member: &Member) -> Option<f64> {
 }
 
 /// Describes the stalls since the start, and returns whether there is at least one per day.
-fn stalls(member: &Member, now: i64) -> Option<(String, bool)> {
+fn stalls(member: &SurveyedMember, now: i64) -> Option<(String, bool)> {
     let metrics = member.metrics.as_ref()?;
     let stalls = metrics.histogram(FSYNC, &[]).count_above(STALL);
     if stalls == 0 {
@@ -163,8 +163,9 @@ fn stalls(member: &Member, now: i64) -> Option<(String, bool)> {
 }
 
 /// Reports the disks that are slow or stuck now, and then those that were slow earlier.
-pub(super) fn fsync(survey: &Survey, now: i64) -> Vec<Finding> {
-    let warning = |message| Finding::new(Check::Fsync, Severity::Warning, message);
+pub(super) fn fsync(survey: &ClusterSurvey, now: i64) -> Vec<ClusterFinding> {
+    let warning =
+        |message| ClusterFinding::new(ClusterCheck::Fsync, DoctorSeverity::Warning, message);
     // A pause of the process lengthens its fsyncs too, so they say nothing about its disk.
     let judged: Vec<_> =
         survey.members.iter().filter(|member| !is_paused(survey, member)).collect();
@@ -189,7 +190,7 @@ pub(super) fn fsync(survey: &Survey, now: i64) -> Vec<Finding> {
 }
 
 /// Describes the slow fsyncs since the start. Stalls come first, because they can cause elections.
-fn past_slowness(member: &Member, now: i64) -> Option<String> {
+fn past_slowness(member: &SurveyedMember, now: i64) -> Option<String> {
     if let Some((text, is_frequent)) = stalls(member, now)
         && is_frequent
     {
@@ -200,27 +201,27 @@ fn past_slowness(member: &Member, now: i64) -> Option<String> {
 }
 
 /// The other members make progress, so the fault is on these.
-fn hung_disks(survey: &Survey) -> Option<Finding> {
+fn hung_disks(survey: &ClusterSurvey) -> Option<ClusterFinding> {
     let names = names_where(survey, |member, state| is_hung(survey, member, state))?;
     let message = format!(
         "the disk of {names} may be stuck: no fsync ended there, while the cluster went on"
     );
-    Some(Finding::new(Check::Fsync, Severity::Error, message).hint(
+    Some(ClusterFinding::new(ClusterCheck::Fsync, DoctorSeverity::Error, message).hint(
         "check its volume and the kernel's log for I/O errors; if they are fine, check the network",
     ))
 }
 
 /// This is only a warning, because the cause can be on another member.
-fn waiting_writes(survey: &Survey) -> Option<Finding> {
+fn waiting_writes(survey: &ClusterSurvey) -> Option<ClusterFinding> {
     let names = names_where(survey, |member, state| is_stuck(survey, member, state))?;
     let message =
         format!("writes are waiting on {names}, and no fsync ended there during the sample");
     let hint = "a disk is stuck there or on the leader, or the peers are unreachable";
-    Some(Finding::new(Check::Fsync, Severity::Warning, message).hint(hint))
+    Some(ClusterFinding::new(ClusterCheck::Fsync, DoctorSeverity::Warning, message).hint(hint))
 }
 
 /// Reports a cluster that commits nothing, although its members run and no disk is stuck.
-fn stalled_replication(survey: &Survey) -> Option<Finding> {
+fn stalled_replication(survey: &ClusterSurvey) -> Option<ClusterFinding> {
     // Only the probe tells such a cluster from an idle one with an unanswered proposal.
     if survey.voter_ids().len() < 2
         || survey.reachable().any(|(_, state)| state.peers.probe == Some(Liveness::Works))
@@ -231,7 +232,7 @@ fn stalled_replication(survey: &Survey) -> Option<Finding> {
     let names = names_where(survey, |member, _| member.sample().is_some_and(has_waiting_writes))?;
     let message =
         format!("writes are waiting on {names}, and none was committed during the sample");
-    let finding = Finding::new(Check::Fsync, Severity::Warning, message);
+    let finding = ClusterFinding::new(ClusterCheck::Fsync, DoctorSeverity::Warning, message);
     Some(finding.caused_by(CauseId::BadPeerLink).hint(
         "the entries may not reach a quorum; check that the peer network passes large packets (MTU), \
          and then the followers' disks",
@@ -239,19 +240,23 @@ fn stalled_replication(survey: &Survey) -> Option<Finding> {
 }
 
 /// States what was measured, given that nothing is slow.
-fn summary(survey: &Survey, judged: &[&Member], now: i64) -> Finding {
-    let finding = |severity, message: String| Finding::new(Check::Fsync, severity, message);
+fn summary(survey: &ClusterSurvey, judged: &[&SurveyedMember], now: i64) -> ClusterFinding {
+    let finding =
+        |severity, message: String| ClusterFinding::new(ClusterCheck::Fsync, severity, message);
     let failed =
         survey.reachable().find_map(|(it, state)| Some((it, state.metrics_error.as_ref()?)));
     if let Some((member, reason)) = failed {
         let message = format!("cannot read the metrics of {}: {reason}", member.name);
-        return finding(Severity::Skipped, message).hint(METRICS_HINT);
+        return finding(DoctorSeverity::Skipped, message).hint(METRICS_HINT);
     }
-    let mean = |member: &Member| member.sample()?.histogram(FSYNC, &[]).mean();
+    let mean = |member: &SurveyedMember| member.sample()?.histogram(FSYNC, &[]).mean();
     let present = describe_highest(survey, mean, "the mean", "during the sample");
     let past = describe_highest(survey, p99, "p99", "since the start");
-    let severity =
-        if present.is_some() || past.is_some() { Severity::Ok } else { Severity::Skipped };
+    let severity = if present.is_some() || past.is_some() {
+        DoctorSeverity::Ok
+    } else {
+        DoctorSeverity::Skipped
+    };
     let mut parts =
         vec![present.unwrap_or_else(|| "no fsync was seen during the sample".to_owned())];
     parts.extend(past);
@@ -262,36 +267,51 @@ fn summary(survey: &Survey, judged: &[&Member], now: i64) -> Finding {
 /// States the highest time that `measure` gives for a member that is not paused, and names the
 /// members without a value.
 fn describe_highest(
-    survey: &Survey,
-    measure: impl Fn(&Member) -> Option<f64>,
+    survey: &ClusterSurvey,
+    measure: impl Fn(&SurveyedMember) -> Option<f64>,
     name: &str,
     period: &str,
 ) -> Option<String> {
-    let value = |member: &Member| if is_paused(survey, member) { None } else { measure(member) };
+    let value =
+        |member: &SurveyedMember| if is_paused(survey, member) { None } else { measure(member) };
     let seconds = survey.members.iter().filter_map(value).reduce(f64::max)?;
     let missing: Vec<_> = survey.members.iter().filter(|member| value(member).is_none()).collect();
     let text = format!("{name} is at most {:.1} ms {period}", (seconds * 1000.0).max(0.1));
-    Some(note_unchecked(Finding::new(Check::Fsync, Severity::Ok, text), &missing).message)
+    Some(
+        note_unchecked(
+            ClusterFinding::new(ClusterCheck::Fsync, DoctorSeverity::Ok, text),
+            &missing,
+        )
+        .message,
+    )
 }
 
-pub(super) fn heartbeats(survey: &Survey) -> Finding {
-    let finding = |severity, message: String| Finding::new(Check::Heartbeats, severity, message);
+pub(super) fn heartbeats(survey: &ClusterSurvey) -> ClusterFinding {
+    let finding = |severity, message: String| {
+        ClusterFinding::new(ClusterCheck::Heartbeats, severity, message)
+    };
     let counts = survey.samples().map(|(it, sample)| (it, sample, late_heartbeats(survey, sample)));
     let leaders = counts.filter(|(member, _, late)| member.is_leader() || *late > 0);
     let Some((member, sample, late)) = leaders.max_by_key(|(.., late)| *late) else {
-        return finding(Severity::Skipped, "there is no sample of a leader's metrics".to_owned());
+        return finding(
+            DoctorSeverity::Skipped,
+            "there is no sample of a leader's metrics".to_owned(),
+        );
     };
     let message =
         format!("{} sent {} {}", member.name, count(late, "late heartbeat"), sample.period());
     if is_paused(survey, member) {
         let message =
             format!("{message}; its disk does not explain that, so its process was not running");
-        return finding(Severity::Warning, message)
+        return finding(DoctorSeverity::Warning, message)
             .hint("check its CPU limit, the load and swapping on its host, and pauses of its VM");
     }
     if recurs(late, sample) {
-        return finding(Severity::Warning, format!("{message}, while it waited for its disk"))
-            .hint(DISK_HINT);
+        return finding(
+            DoctorSeverity::Warning,
+            format!("{message}, while it waited for its disk"),
+        )
+        .hint(DISK_HINT);
     }
-    finding(Severity::Ok, message)
+    finding(DoctorSeverity::Ok, message)
 }

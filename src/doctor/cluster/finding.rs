@@ -1,22 +1,26 @@
 //! Builds the findings of the cluster checks, with commands that name their members.
 
-use super::checks::Check;
-use super::survey::Member;
+use super::checks::ClusterCheck;
+use super::survey::SurveyedMember;
 use crate::base::causes::CauseId;
-use crate::doctor::repair::{Command, Fix, Plan};
-use crate::doctor::{self, Severity, Start};
+use crate::doctor::repair::{Fix, RepairCommand, RepairPlan};
+use crate::doctor::{self, DoctorSeverity, StartForecast};
 
 /// A finding whose `ekctl` commands have no connection flags yet.
-pub(crate) type Finding = doctor::Finding<Command>;
+pub(crate) type ClusterFinding = doctor::DoctorFinding<RepairCommand>;
 
-impl Finding {
-    pub(super) fn new(check: Check, severity: Severity, message: impl Into<String>) -> Self {
+impl ClusterFinding {
+    pub(super) fn new(
+        check: ClusterCheck,
+        severity: DoctorSeverity,
+        message: impl Into<String>,
+    ) -> Self {
         Self {
             check: Some(check),
             severity,
             cause: check.usual_cause(severity),
             message: message.into(),
-            effect: Start::Starts,
+            effect: StartForecast::Starts,
             repair: None,
             removes: Vec::new(),
             snapshot_receiver: None,
@@ -37,23 +41,23 @@ impl Finding {
     pub(super) fn step(
         self,
         text: impl Into<String>,
-        commands: impl IntoIterator<Item = Command>,
+        commands: impl IntoIterator<Item = RepairCommand>,
     ) -> Self {
-        self.then(Plan::each(text, commands))
+        self.then(RepairPlan::each(text, commands))
     }
 
-    pub(super) fn then(self, plan: Plan) -> Self {
-        Self { repair: self.repair.into_iter().chain([plan]).reduce(Plan::then), ..self }
+    pub(super) fn then(self, plan: RepairPlan) -> Self {
+        Self { repair: self.repair.into_iter().chain([plan]).reduce(RepairPlan::then), ..self }
     }
 }
 
-impl Command {
+impl RepairCommand {
     /// Sends `fix` to the members in `via`.
-    pub(super) fn new(fix: Fix, via: &[&Member]) -> Self {
+    pub(super) fn new(fix: Fix, via: &[&SurveyedMember]) -> Self {
         Self::Ekctl { fix, via: via.iter().map(|member| member.id).collect() }
     }
 
-    pub(super) fn backup(member: &Member) -> Self {
+    pub(super) fn backup(member: &SurveyedMember) -> Self {
         Self::new(member.for_repair().backup(), &[member])
     }
 }

@@ -1,19 +1,19 @@
 //! Describes the surveyed members for a repair.
 
-use super::survey::{Member, State, Survey};
+use super::survey::{ClusterSurvey, State, SurveyedMember};
 use crate::base::release::Version;
 use crate::client::Cause;
 use crate::doctor::repair::{
-    self, ClusterFacts, Disk, Identity, MemberState, Presence, QuorumView,
+    self, ClusterFacts, Disk, MemberIdentity, MemberPresence, MemberState, QuorumView,
 };
 use crate::format::schema::quorum;
 
-impl Survey {
+impl ClusterSurvey {
     pub(crate) fn needs_login(&self) -> bool {
         self.reachable().any(|(_, state)| state.needs_login)
     }
 
-    pub(crate) fn quorum_view(&self, member: &Member) -> QuorumView {
+    pub(crate) fn quorum_view(&self, member: &SurveyedMember) -> QuorumView {
         let voters = self.voter_ids();
         let others = self.members.iter().filter(|it| it.id != member.id && voters.contains(&it.id));
         let may_vote = others.clone().filter(|it| self.may_vote(it)).count();
@@ -32,7 +32,7 @@ impl Survey {
     }
 
     /// A voter that does not answer this machine can still work with its peers.
-    pub(super) fn may_vote(&self, member: &Member) -> bool {
+    pub(super) fn may_vote(&self, member: &SurveyedMember) -> bool {
         if member.is_refusing || self.lag_of(member).is_some() {
             return false;
         }
@@ -43,7 +43,11 @@ impl Survey {
     }
 
     /// `leader` leads while the plan changes the membership.
-    pub(super) fn facts(&self, member: &Member, leader: Option<&Member>) -> ClusterFacts {
+    pub(super) fn facts(
+        &self,
+        member: &SurveyedMember,
+        leader: Option<&SurveyedMember>,
+    ) -> ClusterFacts {
         ClusterFacts {
             voters: self.voter_ids().len(),
             needs_login: self.needs_login(),
@@ -53,8 +57,8 @@ impl Survey {
     }
 }
 
-impl Member {
-    pub(super) fn for_repair(&self) -> repair::Member {
+impl SurveyedMember {
+    pub(super) fn for_repair(&self) -> repair::RepairMember {
         let state = self.state.as_ref().ok();
         let version = state.and_then(|state| Version::parse(&state.status.version));
         // A learner of etcd 3.4 serves neither a snapshot nor an export.
@@ -68,14 +72,14 @@ impl Member {
                 Some(Cause::Silent(_) | Cause::Pending(_) | Cause::Unanswered(_))
             );
         let presence = if answers {
-            Presence::Answers
+            MemberPresence::Answers
         } else if shows_life || state.is_some() {
-            Presence::Silent
+            MemberPresence::Silent
         } else {
-            Presence::Down
+            MemberPresence::Down
         };
-        repair::Member {
-            identity: Identity::new(Some(&self.name), &self.peer_urls, self.is_learner),
+        repair::RepairMember {
+            identity: MemberIdentity::new(Some(&self.name), &self.peer_urls, self.is_learner),
             site: if self.has_started {
                 self.site.clone()
             } else {

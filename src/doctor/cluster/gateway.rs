@@ -2,11 +2,11 @@
 
 use http::{Method, StatusCode};
 
-use super::checks::{Check, note_unchecked};
-use super::finding::Finding;
-use super::survey::{Member, Survey, names};
+use super::checks::{ClusterCheck, note_unchecked};
+use super::finding::ClusterFinding;
+use super::survey::{ClusterSurvey, SurveyedMember, names};
 use crate::client::Client;
-use crate::doctor::Severity;
+use crate::doctor::DoctorSeverity;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Gateway {
@@ -36,8 +36,9 @@ pub(super) async fn probe(member: &Client) -> Option<Gateway> {
     }
 }
 
-pub(super) fn check(survey: &Survey) -> Finding {
-    let finding = |severity, message: String| Finding::new(Check::Gateway, severity, message);
+pub(super) fn check(survey: &ClusterSurvey) -> ClusterFinding {
+    let finding =
+        |severity, message: String| ClusterFinding::new(ClusterCheck::Gateway, severity, message);
     let serving = members_with(survey, Some(Gateway::Serving));
     let lacking = members_with(survey, Some(Gateway::Absent));
     let broken = members_with(survey, Some(Gateway::Rejected));
@@ -52,21 +53,21 @@ pub(super) fn check(survey: &Survey) -> Finding {
         remedies.push("add clientAuth to the server certificate");
     }
     let found = if faults.is_empty() && serving.is_empty() {
-        finding(Severity::Skipped, "no member answered a JSON request".to_owned())
+        finding(DoctorSeverity::Skipped, "no member answered a JSON request".to_owned())
     } else if faults.is_empty() {
-        finding(Severity::Ok, format!("the JSON gateway answers on {}", names(&serving)))
+        finding(DoctorSeverity::Ok, format!("the JSON gateway answers on {}", names(&serving)))
     } else if serving.is_empty() {
         // No client can depend on a gateway that works nowhere.
-        finding(Severity::Ok, faults.join("; "))
+        finding(DoctorSeverity::Ok, faults.join("; "))
     } else {
-        finding(Severity::Warning, faults.join("; "))
+        finding(DoctorSeverity::Warning, faults.join("; "))
             .hint(format!("JSON clients fail when they move there; {}", remedies.join("; ")))
     };
     note_unchecked(found, &members_with(survey, None))
 }
 
 /// `None` selects the members whose gateway is unknown.
-fn members_with(survey: &Survey, wanted: Option<Gateway>) -> Vec<&Member> {
-    let gateway = |member: &Member| member.state.as_ref().ok()?.gateway;
+fn members_with(survey: &ClusterSurvey, wanted: Option<Gateway>) -> Vec<&SurveyedMember> {
+    let gateway = |member: &SurveyedMember| member.state.as_ref().ok()?.gateway;
     survey.members.iter().filter(|member| gateway(member) == wanted).collect()
 }

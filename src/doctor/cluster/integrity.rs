@@ -1,33 +1,34 @@
 //! Reports members whose data differs, and the CORRUPT alarm.
 
-use super::checks::Check;
+use super::checks::ClusterCheck;
 use super::compare::HashOmission;
-use super::finding::Finding;
+use super::finding::ClusterFinding;
 use super::membership::{replace, without};
-use super::survey::{Member, Survey, ids, names};
+use super::survey::{ClusterSurvey, SurveyedMember, ids, names};
 use crate::base::causes::CauseId;
-use crate::doctor::Severity;
-use crate::doctor::repair::{Command, Fix};
+use crate::doctor::DoctorSeverity;
+use crate::doctor::repair::{Fix, RepairCommand};
 use crate::ops::hashing::MAX_HASHED_BYTES;
 
-pub(super) fn hashes(survey: &Survey) -> Finding {
-    let finding = |severity, message: &str| Finding::new(Check::Hashes, severity, message);
+pub(super) fn hashes(survey: &ClusterSurvey) -> ClusterFinding {
+    let finding =
+        |severity, message: &str| ClusterFinding::new(ClusterCheck::Hashes, severity, message);
     let comparison = &survey.comparison;
     if survey.has_diverged() {
         return divergence(survey);
     }
     let voters = survey.responding_voters();
     if voters.len() < 2 {
-        return finding(Severity::Skipped, "there is no second voter to compare with");
+        return finding(DoctorSeverity::Skipped, "there is no second voter to compare with");
     }
     match comparison.omission {
-        Some(HashOmission::Declined) => return finding(Severity::Skipped, "not requested"),
+        Some(HashOmission::Declined) => return finding(DoctorSeverity::Skipped, "not requested"),
         Some(HashOmission::TooLarge) => {
             let message = format!(
                 "not compared above {} MB in use, unless `ekctl doctor` has --compare-hashes",
                 MAX_HASHED_BYTES / 1_000_000
             );
-            return compare_anyway(finding(Severity::Skipped, &message), survey);
+            return compare_anyway(finding(DoctorSeverity::Skipped, &message), survey);
         }
         None => {}
     }
@@ -35,29 +36,32 @@ pub(super) fn hashes(survey: &Survey) -> Finding {
         && survey.all_agree(&voters)
     {
         let message = format!("{} members agree at revision {revision}", voters.len());
-        return finding(Severity::Ok, &message);
+        return finding(DoctorSeverity::Ok, &message);
     }
     if comparison.is_denied {
-        return finding(Severity::Skipped, "only a user with the root role may request hashes");
+        return finding(
+            DoctorSeverity::Skipped,
+            "only a user with the root role may request hashes",
+        );
     }
     let obstacle = comparison.obstacle.as_deref().unwrap_or("a member stopped responding");
-    finding(Severity::Warning, &format!("not compared: {obstacle}"))
+    finding(DoctorSeverity::Warning, &format!("not compared: {obstacle}"))
 }
 
-fn compare_anyway(finding: Finding, survey: &Survey) -> Finding {
+fn compare_anyway(finding: ClusterFinding, survey: &ClusterSurvey) -> ClusterFinding {
     finding.step(
         "compare the voters' data; each in turn applies no write while it hashes",
-        [Command::new(Fix::Verify { revision: 0 }, &survey.responding_voters())],
+        [RepairCommand::new(Fix::Verify { revision: 0 }, &survey.responding_voters())],
     )
 }
 
-fn divergence(survey: &Survey) -> Finding {
+fn divergence(survey: &ClusterSurvey) -> ClusterFinding {
     let comparison = &survey.comparison;
     let outvoted = comparison.agreement.outvoted(&survey.voter_ids());
     if survey.member_list_error.is_some() || !comparison.agreement.is_explained_by(&outvoted) {
         return undecided(survey);
     }
-    let wrong: Vec<&Member> =
+    let wrong: Vec<&SurveyedMember> =
         survey.members.iter().filter(|member| outvoted.contains(&member.id)).collect();
     let evidence = wrong.iter().filter_map(|member| {
         Some(comparison.agreement.differences().find(|(pair, _)| pair.contains(&member.id))?.1)
@@ -65,7 +69,7 @@ fn divergence(survey: &Survey) -> Finding {
     let list = names(&wrong);
     let evidence = evidence.collect::<Vec<_>>().join("; ");
     let message = format!("the data of {list} differs from the majority: {evidence}");
-    let finding = Finding::new(Check::Hashes, Severity::Error, message);
+    let finding = ClusterFinding::new(ClusterCheck::Hashes, DoctorSeverity::Error, message);
     if !survey.observation().can_lose(&ids(&wrong)) {
         return finding.hint("restore the quorum first, and run `ekctl doctor` again");
     }
@@ -74,7 +78,7 @@ fn divergence(survey: &Survey) -> Finding {
     ahead.retain(|member| {
         !member.is_learner && comparison.shortfalls.contains(&(healthy.id, member.id))
     });
-    let backups = [healthy].into_iter().chain(ahead.iter().copied()).map(Command::backup);
+    let backups = [healthy].into_iter().chain(ahead.iter().copied()).map(RepairCommand::backup);
     let (hint, condition) = match ahead[..] {
         [] => (format!("keep clients away from {list}, and back up {}", healthy.name), ""),
         _ => (
@@ -90,11 +94,11 @@ fn divergence(survey: &Survey) -> Finding {
 }
 
 /// Reports a data difference when it is not known which members are wrong.
-fn undecided(survey: &Survey) -> Finding {
+fn undecided(survey: &ClusterSurvey) -> ClusterFinding {
     let comparison = &survey.comparison;
     let evidence: Vec<_> = comparison.agreement.differences().map(|(_, text)| text).collect();
     let message = format!("the data differs: {}", evidence.join("; "));
-    let finding = Finding::new(Check::Hashes, Severity::Error, message);
+    let finding = ClusterFinding::new(ClusterCheck::Hashes, DoctorSeverity::Error, message);
     if comparison.omission.is_some() {
         return compare_anyway(finding, survey);
     }
@@ -104,9 +108,9 @@ fn undecided(survey: &Survey) -> Finding {
     let voters = survey.responding_voters();
     let mut finding = finding.step(
         "no majority is known to agree, so remove no member yet; back up each one",
-        voters.iter().copied().map(Command::backup),
+        voters.iter().copied().map(RepairCommand::backup),
     );
-    let is_compared = |a: &&Member| {
+    let is_compared = |a: &&SurveyedMember| {
         voters.iter().all(|b| a.id == b.id || comparison.agreement.get(a.id, b.id).is_some())
     };
     if let Some(obstacle) = &comparison.obstacle
@@ -127,7 +131,7 @@ fn undecided(survey: &Survey) -> Finding {
 /// Reports the CORRUPT alarm. The advice is based on the data comparison, because the alarm can
 /// name the wrong member: etcd's periodic check blames any follower that differs from the leader,
 /// even if the leader is corrupt.
-pub(super) fn corrupt_alarm(survey: &Survey) -> Option<Finding> {
+pub(super) fn corrupt_alarm(survey: &ClusterSurvey) -> Option<ClusterFinding> {
     let alarmed = survey.alarmed("CORRUPT");
     if alarmed.is_empty() {
         return None;
@@ -140,15 +144,15 @@ pub(super) fn corrupt_alarm(survey: &Survey) -> Option<Finding> {
     };
     let named = alarmed.iter().map(name).collect::<Vec<_>>().join(", ");
     let message = format!("CORRUPT: the cluster rejects writes; the alarm names {named}");
-    let finding =
-        Finding::new(Check::Alarms, Severity::Error, message).caused_by(CauseId::CorruptAlarm);
+    let finding = ClusterFinding::new(ClusterCheck::Alarms, DoctorSeverity::Error, message)
+        .caused_by(CauseId::CorruptAlarm);
     let voters = survey.responding_voters();
     let mut suspects = survey.unreachable();
     // Treat any learner that the alarm names as possibly corrupt. Learners reject `HashKV`, so
     // their data cannot be checked, and replacing a learner is safe.
     let reachable = survey.reachable().map(|(member, _)| member);
     suspects.extend(reachable.filter(|member| member.is_learner && alarmed.contains(&member.id)));
-    let disarm = [Command::new(Fix::DisarmAlarms, &voters)];
+    let disarm = [RepairCommand::new(Fix::DisarmAlarms, &voters)];
     Some(if survey.has_diverged() {
         finding.hint("follow the advice of the hashes check; etcd can name the wrong member")
     } else if !survey.observation().can_lose(&ids(&suspects)) {

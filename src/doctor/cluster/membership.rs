@@ -1,30 +1,30 @@
 //! Checks the quorum, and plans the replacement of failed members.
 
-use super::checks::Check;
-use super::finding::Finding;
+use super::checks::ClusterCheck;
+use super::finding::ClusterFinding;
 use super::revision::lowest_revision;
-use super::survey::{Member, Survey, alternatives, names};
+use super::survey::{ClusterSurvey, SurveyedMember, alternatives, names};
 use crate::base::causes::CauseId;
 use crate::base::excerpt::Url;
 use crate::base::release::Version;
 use crate::base::text;
 use crate::client::Cause;
-use crate::doctor::Severity;
-use crate::doctor::repair::{self, Command, Fix, Plan, Repair, Replace, unique_name};
+use crate::doctor::DoctorSeverity;
+use crate::doctor::repair::{self, Fix, Repair, RepairCommand, RepairPlan, Replace, unique_name};
 use crate::format::schema::quorum as majority;
 use crate::ops::membership::storage_version;
-use crate::ops::survey::{Election, Links, Liveness, Roles, describe_broken_links};
+use crate::ops::survey::{ElectionForecast, Liveness, PeerLinks, RaftRoles, describe_broken_links};
 
 const ADD_VOTER: &str = "run `ekctl member add NAME --peer-urls URL --learner`, start it with an \
     empty data directory, and promote it, as docs/guides/replace-member.md describes";
 
-fn quorum_finding(severity: Severity, message: impl Into<String>) -> Finding {
-    Finding::new(Check::Quorum, severity, message.into())
+fn quorum_finding(severity: DoctorSeverity, message: impl Into<String>) -> ClusterFinding {
+    ClusterFinding::new(ClusterCheck::Quorum, severity, message.into())
 }
 
-pub(super) fn quorum(survey: &Survey) -> Finding {
+pub(super) fn quorum(survey: &ClusterSurvey) -> ClusterFinding {
     if survey.member_list_error.is_some() {
-        return quorum_finding(Severity::Skipped, "the members cannot be listed");
+        return quorum_finding(DoctorSeverity::Skipped, "the members cannot be listed");
     }
     let voters = survey.voter_ids().len();
     let needed = majority(voters);
@@ -40,21 +40,24 @@ pub(super) fn quorum(survey: &Survey) -> Finding {
     let unseen = unseen_voters(survey);
     if spare == 0 && !unseen.is_empty() {
         let message = format!("at least {state}, and they are connected to {}", names(&unseen));
-        return quorum_finding(Severity::Warning, message);
+        return quorum_finding(DoctorSeverity::Warning, message);
     }
     let failures = text::count(spare as u64, "failure");
     let (followers, links) = follower_links(survey);
     // After the most failures that the cluster tolerates, any two followers may need each other.
     let election = (spare > 0).then(|| links.election(&followers, followers.len()));
-    if let Some(Election::Impossible(pairs)) = &election {
+    if let Some(ElectionForecast::Impossible(pairs)) = &election {
         let effect = match links.election(&followers, needed) {
-            Election::Impossible(_) => "the cluster stops if its leader fails".to_owned(),
+            ElectionForecast::Impossible(_) => "the cluster stops if its leader fails".to_owned(),
             _ => format!("the cluster may not tolerate {failures}"),
         };
         let broken = describe_broken_links(pairs, |id| names(&Vec::from_iter(survey.member(id))));
-        return quorum_finding(Severity::Warning, format!("{state}, but {broken}, so {effect}"))
-            .caused_by(CauseId::BadPeerLink)
-            .hint("check the firewalls, routes and certificates between their peer URLs");
+        return quorum_finding(
+            DoctorSeverity::Warning,
+            format!("{state}, but {broken}, so {effect}"),
+        )
+        .caused_by(CauseId::BadPeerLink)
+        .hint("check the firewalls, routes and certificates between their peer URLs");
     }
     let mut message = match spare {
         0 if active < voters => format!("{state}; one more failure stops the cluster"),
@@ -67,13 +70,14 @@ pub(super) fn quorum(survey: &Survey) -> Finding {
     }
     message += &describe_assumptions(survey, election.as_ref());
     // Do not warn about a single-voter cluster, which is a deliberate choice.
-    let severity = if spare == 0 && voters > 1 { Severity::Warning } else { Severity::Ok };
+    let severity =
+        if spare == 0 && voters > 1 { DoctorSeverity::Warning } else { DoctorSeverity::Ok };
     advise_growth(quorum_finding(severity, message), survey)
 }
 
 /// Judges a cluster in which no member knows a leader. `count` says how many voters respond.
-fn without_leader(survey: &Survey, count: &str, needed: usize) -> Finding {
-    let error = |message: String| quorum_finding(Severity::Error, message);
+fn without_leader(survey: &ClusterSurvey, count: &str, needed: usize) -> ClusterFinding {
+    let error = |message: String| quorum_finding(DoctorSeverity::Error, message);
     if survey.responding_voters().len() >= needed {
         return error(format!("{count}, but they have elected no leader")).hint(
             "try again after the election, then check the network and the certificates between \
@@ -117,13 +121,13 @@ fn without_leader(survey: &Survey, count: &str, needed: usize) -> Finding {
         .hint(hint)
         .step(
             "only if they are lost for good, save a backup",
-            newest.map(|(member, _)| Command::backup(member)),
+            newest.map(|(member, _)| RepairCommand::backup(member)),
         )
         .hint(repair::without_quorum(survey.reachable().map(|(member, _)| &member.site)))
 }
 
 /// Returns the voters that do not answer this machine, but that may count toward the quorum.
-fn unseen_voters(survey: &Survey) -> Vec<&Member> {
+fn unseen_voters(survey: &ClusterSurvey) -> Vec<&SurveyedMember> {
     let mut unseen = survey.unreachable();
     unseen.retain(|member| {
         // The peers take a while to notice a frozen process.
@@ -135,7 +139,7 @@ fn unseen_voters(survey: &Survey) -> Vec<&Member> {
 }
 
 /// Adds the advice to get another voter, if one would help. A learner that is ready is a warning.
-fn advise_growth(found: Finding, survey: &Survey) -> Finding {
+fn advise_growth(found: ClusterFinding, survey: &ClusterSurvey) -> ClusterFinding {
     let voters = survey.voter_ids().len();
     let can_grow = survey.active_voters().len() == voters
         && !survey.data_is_in_doubt()
@@ -147,9 +151,9 @@ fn advise_growth(found: Finding, survey: &Survey) -> Finding {
     if (voters == 1 || is_even)
         && let Some(learner) = ready_learners(survey).first()
     {
-        return quorum_finding(Severity::Warning, found.message).step(
+        return quorum_finding(DoctorSeverity::Warning, found.message).step(
             format!("the learner {} has caught up, so promote it", learner.name),
-            [Command::new(promote(learner), &survey.responding_voters())],
+            [RepairCommand::new(promote(learner), &survey.responding_voters())],
         );
     }
     if !is_even {
@@ -162,21 +166,22 @@ fn advise_growth(found: Finding, survey: &Survey) -> Finding {
     }
 }
 
-fn active_followers(survey: &Survey) -> Vec<&Member> {
+fn active_followers(survey: &ClusterSurvey) -> Vec<&SurveyedMember> {
     survey.active_voters().into_iter().filter(|member| !member.is_leader()).collect()
 }
 
 /// Returns the IDs of the active followers, and what they report about their links.
-fn follower_links(survey: &Survey) -> (Vec<u64>, Links) {
+fn follower_links(survey: &ClusterSurvey) -> (Vec<u64>, PeerLinks) {
     let followers = active_followers(survey);
-    let links = Links::new(followers.iter().filter_map(|it| Some((it.id, it.metrics.as_ref()?))));
+    let links =
+        PeerLinks::new(followers.iter().filter_map(|it| Some((it.id, it.metrics.as_ref()?))));
     (followers.iter().map(|member| member.id).collect(), links)
 }
 
 /// Names what the number of tolerated failures assumes without evidence.
-fn describe_assumptions(survey: &Survey, election: Option<&Election>) -> String {
+fn describe_assumptions(survey: &ClusterSurvey, election: Option<&ElectionForecast>) -> String {
     let mut questions = Vec::new();
-    if let Some(Election::Unknown(pairs)) = election {
+    if let Some(ElectionForecast::Unknown(pairs)) = election {
         let mut ends = active_followers(survey);
         ends.retain(|member| pairs.iter().any(|pair| pair.contains(&member.id)));
         questions.push(format!("the links between {}", names(&ends)));
@@ -185,7 +190,7 @@ fn describe_assumptions(survey: &Survey, election: Option<&Election>) -> String 
     let counted = active_followers(survey).into_iter().filter(|it| unverified.contains(&it.id));
     let counted: Vec<_> = counted.map(|member| member.name.clone()).collect();
     if !counted.is_empty() {
-        questions.push(Roles::question(&counted));
+        questions.push(RaftRoles::question(&counted));
     }
     if questions.is_empty() {
         return String::new();
@@ -194,39 +199,43 @@ fn describe_assumptions(survey: &Survey, election: Option<&Election>) -> String 
 }
 
 /// Judges a cluster that has a leader, but no quorum of active voters. `count` says how many respond.
-fn too_few_active(survey: &Survey, count: &str) -> Finding {
+fn too_few_active(survey: &ClusterSurvey, count: &str) -> ClusterFinding {
     let voters: Vec<_> = survey.voter_ids().iter().filter_map(|id| survey.member(*id)).collect();
     let lag = describe_lag(survey);
     let needed = majority(voters.len());
     // A voter that lags still answers heartbeats, so the leader stays and serves reads.
-    let may_store = |voter: &&&Member| match voter.state {
+    let may_store = |voter: &&&SurveyedMember| match voter.state {
         Ok(_) => survey.lag_of(voter).is_none(),
         Err(_) => survey.may_vote(voter),
     };
     if !lag.is_empty() && voters.iter().filter(may_store).count() < needed {
         let message =
             format!("writes fail, because fewer than {needed} voters can store them{lag}");
-        return quorum_finding(Severity::Error, message)
+        return quorum_finding(DoctorSeverity::Error, message)
             .caused_by(CauseId::LaggingMember)
             .hint("start any voter that is down, or wait until the others have caught up");
     }
     let responding = survey.responding_voters();
-    let is_stalled = |it: &&Member| it.state.as_ref().is_ok_and(|state| state.stall().is_some());
+    let is_stalled =
+        |it: &&SurveyedMember| it.state.as_ref().is_ok_and(|state| state.stall().is_some());
     if responding.len() >= needed && responding.iter().all(is_stalled) {
         let message = format!("writes fail: {count}, but none completes a request{lag}");
-        return quorum_finding(Severity::Error, message).caused_by(CauseId::NoAnswer);
+        return quorum_finding(DoctorSeverity::Error, message).caused_by(CauseId::NoAnswer);
     }
     if survey.is_outside() && !survey.active_voters().is_empty() {
         let message = format!("a linearizable read proves a quorum; {count} to this machine{lag}");
-        let severity = if lag.is_empty() { Severity::Ok } else { Severity::Warning };
+        let severity = if lag.is_empty() { DoctorSeverity::Ok } else { DoctorSeverity::Warning };
         return quorum_finding(severity, message);
     }
-    quorum_finding(Severity::Warning, format!("unconfirmed: there is a leader, and {count}{lag}"))
-        .hint("try again with a working address for every member in --endpoints")
+    quorum_finding(
+        DoctorSeverity::Warning,
+        format!("unconfirmed: there is a leader, and {count}{lag}"),
+    )
+    .hint("try again with a working address for every member in --endpoints")
 }
 
 /// Returns a clause such as "; m3 is receiving a snapshot" for each voter that lags.
-fn describe_lag(survey: &Survey) -> String {
+fn describe_lag(survey: &ClusterSurvey) -> String {
     let voters = survey.members.iter().filter(|member| !member.is_learner);
     voters
         .filter_map(|voter| Some(format!("; {} is {}", voter.name, survey.lag_of(voter)?)))
@@ -234,10 +243,10 @@ fn describe_lag(survey: &Survey) -> String {
 }
 
 /// Reports the members that the cluster lists as voters, but that raft keeps as learners.
-pub(super) fn mislisted(survey: &Survey) -> impl Iterator<Item = Finding> {
+pub(super) fn mislisted(survey: &ClusterSurvey) -> impl Iterator<Item = ClusterFinding> {
     survey.roles().mislisted.into_iter().filter_map(|id| survey.member(id)).map(|member| {
-        let message = format!("{} {}", member.name, Roles::MISLISTED);
-        Finding::new(Check::Membership, Severity::Warning, message).hint(
+        let message = format!("{} {}", member.name, RaftRoles::MISLISTED);
+        ClusterFinding::new(ClusterCheck::Membership, DoctorSeverity::Warning, message).hint(
             "unless it was just promoted, remove it and add it anew, as the guide \
              docs/guides/replace-member.md describes; `member update` does this to a learner on \
              older releases",
@@ -246,7 +255,7 @@ pub(super) fn mislisted(survey: &Survey) -> impl Iterator<Item = Finding> {
 }
 
 /// Reports the members that the cluster lists, but raft does not know.
-pub(super) fn zombies(survey: &Survey) -> Option<Finding> {
+pub(super) fn zombies(survey: &ClusterSurvey) -> Option<ClusterFinding> {
     let zombies: Vec<_> = survey.zombies.iter().filter_map(|id| survey.member(*id)).collect();
     if zombies.is_empty() {
         return None;
@@ -257,11 +266,11 @@ pub(super) fn zombies(survey: &Survey) -> Option<Finding> {
         "do not remove them, because that can crash every member; instead, {}",
         repair::ZOMBIE_REPAIR
     );
-    let finding = Finding::new(Check::Membership, Severity::Error, message)
+    let finding = ClusterFinding::new(ClusterCheck::Membership, DoctorSeverity::Error, message)
         .hint(repair)
         .step(
             "stop the clients' writes, and save the snapshot",
-            survey.responding_voters().pop().map(Command::backup),
+            survey.responding_voters().pop().map(RepairCommand::backup),
         )
         .hint(
             "restore it as the guide \"Back up and restore\" describes \
@@ -271,25 +280,25 @@ pub(super) fn zombies(survey: &Survey) -> Option<Finding> {
 }
 
 /// Adds the steps that replace the members in `targets`. The caller must have checked with
-/// [`Survey::observation`] that the cluster has a quorum without them.
+/// [`ClusterSurvey::observation`] that the cluster has a quorum without them.
 ///
 /// `condition` precedes the first instruction, such as "only if m3 cannot be started, ".
 pub(super) fn replace(
-    mut finding: Finding,
-    survey: &Survey,
-    targets: &[&Member],
+    mut finding: ClusterFinding,
+    survey: &ClusterSurvey,
+    targets: &[&SurveyedMember],
     condition: &str,
-) -> Finding {
+) -> ClusterFinding {
     let staying = without(survey.active_voters(), targets);
     let leader = targets.iter().find(|member| member.is_leader());
     let transfer =
-        leader.map(|leader| Command::new(Fix::MoveLeader { to: staying[0].id }, &[leader]));
+        leader.map(|leader| RepairCommand::new(Fix::MoveLeader { to: staying[0].id }, &[leader]));
     let verb = if targets.iter().any(|member| member.has_started) { "replace" } else { "remove" };
     let heading = format!("{condition}{verb} {} as follows", names(targets));
     finding = finding.then(if condition.is_empty() {
-        Plan::note(heading)
+        RepairPlan::note(heading)
     } else {
-        Plan::option(heading)
+        RepairPlan::option(heading)
     });
     finding = finding.then(unseen_zombies(survey, targets));
     if transfer.is_some() {
@@ -307,15 +316,15 @@ pub(super) fn replace(
 }
 
 /// Warns before the removal of a member that may be a zombie. Only etcd 3.6 and later list those.
-fn unseen_zombies(survey: &Survey, targets: &[&Member]) -> Plan {
-    let Some(reason) = &survey.zombie_gap else { return Plan::empty() };
+fn unseen_zombies(survey: &ClusterSurvey, targets: &[&SurveyedMember]) -> RepairPlan {
+    let Some(reason) = &survey.zombie_gap else { return RepairPlan::empty() };
     let suspects = targets.iter().copied().filter(|it| it.state.is_err() && it.has_started);
     let suspects: Vec<_> = suspects.collect();
     let mut versions = survey.reachable().map(|(_, state)| Version::parse(&state.status.version));
     if suspects.is_empty() || versions.all(|version| version.is_some_and(|it| it.minor < 6)) {
-        return Plan::empty();
+        return RepairPlan::empty();
     }
-    Plan::note(format!(
+    RepairPlan::note(format!(
         "The removal can crash every member if {} is a zombie member, which is left over from \
          before a restore. The doctor cannot rule that out ({reason}). Go on only if it has run \
          since the last restore, or if `ekctl doctor` with the leader's URL in --metrics-urls \
@@ -324,9 +333,13 @@ fn unseen_zombies(survey: &Survey, targets: &[&Member]) -> Plan {
     ))
 }
 
-fn replacement(survey: &Survey, targets: &[&Member], leader: Option<&Member>) -> Replace {
+fn replacement(
+    survey: &ClusterSurvey,
+    targets: &[&SurveyedMember],
+    leader: Option<&SurveyedMember>,
+) -> Replace {
     let remaining = without(&survey.members, targets);
-    let minor = |member: &&Member| Some(Version::parse(survey.version_of(member)?)?.minor);
+    let minor = |member: &&SurveyedMember| Some(Version::parse(survey.version_of(member)?)?.minor);
     let oldest_minor = remaining.iter().map(minor).min().flatten();
     let statuses: Vec<_> = survey.reachable().map(|(_, state)| &state.status).collect();
     let cluster_minor = if survey.downgrade.is_in_progress() {
@@ -346,12 +359,12 @@ fn replacement(survey: &Survey, targets: &[&Member], leader: Option<&Member>) ->
     };
     let voters: Vec<_> = remaining.into_iter().filter(|member| !member.is_learner).collect();
     if survey.has_alarm("CORRUPT") && survey.all_agree(&voters) {
-        replace.between.push(Plan::ekctl("Clear the alarm.", [Fix::DisarmAlarms]));
+        replace.between.push(RepairPlan::ekctl("Clear the alarm.", [Fix::DisarmAlarms]));
     }
     let down = without(survey.unreachable(), targets);
     if !down.is_empty() {
         let text = format!("Bring back or remove {}, and run `ekctl doctor` again.", names(&down));
-        replace.between.push(Plan::manual(text));
+        replace.between.push(RepairPlan::manual(text));
     }
     // etcd allows only one learner by default, so one that stays takes the place of a removed voter.
     let learners = survey.reachable().map(|(member, _)| member).filter(|member| member.is_learner);
@@ -375,12 +388,12 @@ fn replacement(survey: &Survey, targets: &[&Member], leader: Option<&Member>) ->
         {
             let text =
                 format!("Keep {} stopped, and promote {} in its place.", target.name, learner.name);
-            replace.between.push(Plan::ekctl(text, [promote(learner)]));
+            replace.between.push(RepairPlan::ekctl(text, [promote(learner)]));
             continue;
         }
         if shares_name {
             member.identity.name = unique_name(&target.name, target.id);
-            replace.between.push(Plan::note(format!(
+            replace.between.push(RepairPlan::note(format!(
                 "The member at {} shares its name with another, so it becomes {}.",
                 Url::join(&target.peer_urls, ","),
                 member.identity.name
@@ -389,7 +402,7 @@ fn replacement(survey: &Survey, targets: &[&Member], leader: Option<&Member>) ->
         replace.add.push(member);
     }
     if !replace.add.is_empty() && survey.downgrade.is_in_progress() {
-        replace.between.push(Plan::manual(
+        replace.between.push(RepairPlan::manual(
             "No new member can join during a downgrade. If `ekctl doctor` still reports one, end \
              it with `ekctl downgrade cancel --endpoints CLIENT_URLS`. On etcd 3.5, that request \
              times out, but takes effect. You can enable the downgrade again after this plan.",
@@ -399,19 +412,19 @@ fn replacement(survey: &Survey, targets: &[&Member], leader: Option<&Member>) ->
 }
 
 pub(super) fn without<'m>(
-    members: impl IntoIterator<Item = &'m Member>,
-    excluded: &[&Member],
-) -> Vec<&'m Member> {
+    members: impl IntoIterator<Item = &'m SurveyedMember>,
+    excluded: &[&SurveyedMember],
+) -> Vec<&'m SurveyedMember> {
     members.into_iter().filter(|member| excluded.iter().all(|one| one.id != member.id)).collect()
 }
 
-fn ready_learners(survey: &Survey) -> Vec<&Member> {
+fn ready_learners(survey: &ClusterSurvey) -> Vec<&SurveyedMember> {
     let ready = survey
         .reachable()
         .filter(|(member, state)| member.is_learner && state.peers.probe == Some(Liveness::Works));
     ready.map(|(member, _)| member).collect()
 }
 
-fn promote(learner: &Member) -> Fix {
+fn promote(learner: &SurveyedMember) -> Fix {
     Fix::Promote { member: format!("{:x}", learner.id) }
 }

@@ -39,9 +39,9 @@ mod upgrade;
 mod versions;
 
 pub(crate) use certificates::LocalCertificates;
-pub(crate) use checks::{Check, diagnose, most_urgent, urgency};
+pub(crate) use checks::{ClusterCheck, diagnose, most_urgent, urgency};
 pub(crate) use compare::HashPolicy;
-pub(crate) use finding::Finding;
+pub(crate) use finding::ClusterFinding;
 pub(crate) use outage::explain_outage;
 pub(crate) use revision::check_revision;
-pub(crate) use survey::{Member, Survey, SurveyOptions, survey};
+pub(crate) use survey::{ClusterSurvey, SurveyOptions, SurveyedMember, survey};

@@ -6,12 +6,12 @@ use futures_util::future::join_all;
 use tokio::time::Instant;
 
 use super::certificates::{LocalCertificates, server_problems};
-use super::checks::Check;
-use super::finding::Finding;
+use super::checks::ClusterCheck;
+use super::finding::ClusterFinding;
 use super::ports;
 use crate::base::excerpt::Url;
 use crate::client::{Cause, Client, Endpoint, Failure, prometheus};
-use crate::doctor::Severity;
+use crate::doctor::DoctorSeverity;
 
 /// Returns the errors that the ports of the failed endpoints and the metrics URLs show.
 pub(crate) async fn explain_outage(
@@ -20,7 +20,7 @@ pub(crate) async fn explain_outage(
     metrics_urls: &[Url],
     local: &LocalCertificates,
     now: i64,
-) -> Vec<Finding> {
+) -> Vec<ClusterFinding> {
     let deadline = ports::deadline(client);
     let (endpoints, listeners) = tokio::join!(
         join_all(failures.iter().map(|failure| examine(client, failure, local, deadline, now))),
@@ -35,7 +35,7 @@ async fn examine(
     local: &LocalCertificates,
     deadline: Instant,
     now: i64,
-) -> Vec<Finding> {
+) -> Vec<ClusterFinding> {
     let mut findings = Vec::new();
     if let Some(chain) = ports::server_certificate(client, endpoint, Some(cause), deadline).await {
         // The endpoint of a container or a Pod is only a label.
@@ -53,7 +53,7 @@ async fn examine(
     findings
 }
 
-async fn read_metrics(client: &Client, url: &Url, deadline: Instant) -> Option<Finding> {
+async fn read_metrics(client: &Client, url: &Url, deadline: Instant) -> Option<ClusterFinding> {
     let page = client.at(&url.address()).with_deadline(deadline).metrics().await.ok()?;
     let state = if prometheus::value(&page, "etcd_disk_defrag_inflight") > Some(0.0) {
         "serves no requests until its defragmentation has finished"
@@ -62,9 +62,9 @@ async fn read_metrics(client: &Client, url: &Url, deadline: Instant) -> Option<F
     } else {
         return None;
     };
-    Some(Finding::new(
-        Check::Reachability,
-        Severity::Error,
+    Some(ClusterFinding::new(
+        ClusterCheck::Reachability,
+        DoctorSeverity::Error,
         format!("etcd runs at {url}, but {state}"),
     ))
 }

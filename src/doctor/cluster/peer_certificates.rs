@@ -7,10 +7,10 @@ use std::cmp::Reverse;
 
 use super::certificates::{LocalCertificates, Problem};
 use super::ports::PeerPort;
-use super::survey::{Member, Survey, names};
-use crate::base::tls::{Chain, Handshake, Usage};
+use super::survey::{ClusterSurvey, SurveyedMember, names};
+use crate::base::tls::{CertificateChain, CertificateUsage, Handshake};
 use crate::client::Endpoint;
-use crate::doctor::Severity;
+use crate::doctor::DoctorSeverity;
 use crate::doctor::certificate::{Defect, Requirements, defects};
 
 const FLAG: &str = "--peer-cert-file";
@@ -18,13 +18,14 @@ const FLAG: &str = "--peer-cert-file";
 /// Returns the handshake, unless it comes from `--peer-auto-tls`. With that flag, the members
 /// verify nothing, not even the dates.
 pub(super) fn enforced(port: &PeerPort) -> Option<&Handshake> {
-    let is_generated = |chain: &Chain| chain.leaf.subject == "O=etcd" && chain.is_self_issued();
+    let is_generated =
+        |chain: &CertificateChain| chain.leaf.subject == "O=etcd" && chain.is_self_issued();
     port.handshake.as_ref().filter(|it| it.client_authorities.is_some() || !is_generated(&it.chain))
 }
 
 pub(super) fn problems(
-    survey: &Survey,
-    member: &Member,
+    survey: &ClusterSurvey,
+    member: &SurveyedMember,
     local: &LocalCertificates,
     now: i64,
 ) -> Vec<Problem> {
@@ -36,13 +37,16 @@ pub(super) fn problems(
     };
     if survey.members.len() == 1 {
         // Nobody verifies this certificate until a second member joins.
-        let warn = |it| Problem { severity: Severity::Warning, ..Problem::in_file(it, FLAG) };
+        let warn = |it| Problem { severity: DoctorSeverity::Warning, ..Problem::in_file(it, FLAG) };
         return defects(chain, Requirements::default(), now).into_iter().map(warn).collect();
     }
     let hosts: Vec<_> = member.peer_urls.iter().map(|url| Endpoint::of(url).name).collect();
     let roots = local.roots_of(chain, now);
-    let mut found =
-        defects(chain, Requirements { usages: &[Usage::Server], hosts: &hosts, roots }, now);
+    let mut found = defects(
+        chain,
+        Requirements { usages: &[CertificateUsage::Server], hosts: &hosts, roots },
+        now,
+    );
     found.retain(|defect| !local.explains(defect));
     let mut problems: Vec<_> = found.into_iter().map(|it| Problem::in_file(it, FLAG)).collect();
 
@@ -62,12 +66,15 @@ pub(super) fn problems(
         // If all members lack clientAuth and work, they probably have second certificates.
         if !is_connected {
             problems.push(missing_client_usage());
-        } else if handshakes(survey).any(|(_, other)| other.chain.allows(Usage::Client)) {
-            problems.push(Problem { severity: Severity::Warning, ..missing_client_usage() });
+        } else if handshakes(survey).any(|(_, other)| other.chain.allows(CertificateUsage::Client))
+        {
+            problems.push(Problem { severity: DoctorSeverity::Warning, ..missing_client_usage() });
         }
     }
     if is_connected {
-        for problem in problems.iter_mut().filter(|problem| problem.severity == Severity::Error) {
+        for problem in
+            problems.iter_mut().filter(|problem| problem.severity == DoctorSeverity::Error)
+        {
             problem.hint +=
                 "; until then, restart no member, because only the open connections work";
         }
@@ -77,7 +84,7 @@ pub(super) fn problems(
 
 /// Returns whether the member cannot dial its peers with the certificate that it serves.
 pub(super) fn needs_second_certificate(handshake: &Handshake) -> bool {
-    handshake.client_authorities.is_some() && !handshake.chain.allows(Usage::Client)
+    handshake.client_authorities.is_some() && !handshake.chain.allows(CertificateUsage::Client)
 }
 
 /// etcd loads its key pair for each handshake. It does not start if the pair is unusable.
@@ -86,11 +93,11 @@ fn unusable_key_pair() -> Problem {
     let hint = "check that etcd can read its --peer-cert-file and --peer-key-file, and that the key \
                 belongs to the certificate; until then, restart no member, unless it uses \
                 --peer-auto-tls";
-    Problem { severity: Severity::Error, text: text.to_owned(), hint: hint.to_owned() }
+    Problem { severity: DoctorSeverity::Error, text: text.to_owned(), hint: hint.to_owned() }
 }
 
 fn missing_client_usage() -> Problem {
-    let problem = Problem::in_file(Defect::MissingUsage(Usage::Client), FLAG);
+    let problem = Problem::in_file(Defect::MissingUsage(CertificateUsage::Client), FLAG);
     let hint = format!("unless the member has a --peer-client-cert-file, {}", problem.hint);
     Problem { hint, ..problem }
 }
@@ -100,29 +107,29 @@ fn authority_problem(text: String) -> Problem {
                 compare them, and correct the side that was changed; etcd reads that file only at \
                 its start, so restart each member that is older than its file, one at a time; \
                 if the cluster serves, use `ekctl member restart NAME... -- COMMAND`";
-    Problem { severity: Severity::Error, text, hint: hint.to_owned() }
+    Problem { severity: DoctorSeverity::Error, text, hint: hint.to_owned() }
 }
 
 /// Returns whether a server lists the CAs that it accepts, and none has a name from `chain`.
-fn omits_authority(server: &Handshake, chain: &Chain) -> bool {
+fn omits_authority(server: &Handshake, chain: &CertificateChain) -> bool {
     server.client_authorities.as_ref().is_some_and(|it| !it.is_empty() && !chain.names_any(it))
 }
 
-fn handshakes(survey: &Survey) -> impl Iterator<Item = (&Member, &Handshake)> {
+fn handshakes(survey: &ClusterSurvey) -> impl Iterator<Item = (&SurveyedMember, &Handshake)> {
     survey.members.iter().filter_map(|member| Some((member, enforced(&member.peer_port)?)))
 }
 
 /// Returns the members that reject the CA of `member`. If two members reject each other, only the
 /// less credible one is reported.
 fn opponents<'s>(
-    survey: &'s Survey,
-    member: &Member,
+    survey: &'s ClusterSurvey,
+    member: &SurveyedMember,
     local: &LocalCertificates,
     now: i64,
-) -> Vec<&'s Member> {
+) -> Vec<&'s SurveyedMember> {
     let Some(own) = enforced(&member.peer_port) else { return Vec::new() };
     let rejects = |by: &Handshake, of: &Handshake| rejects_authority(by, &of.chain, local, now);
-    let credibility = |member: &Member, handshake: &Handshake| {
+    let credibility = |member: &SurveyedMember, handshake: &Handshake| {
         let rejections = handshakes(survey).filter(|(_, other)| rejects(other, handshake)).count();
         let has_local_issuer = local.is_issuer_of(&handshake.chain, now) == Some(true);
         (survey.is_connected(member), has_local_issuer, Reverse(rejections))
@@ -138,7 +145,7 @@ fn opponents<'s>(
 /// Returns whether a server's handshake shows that it does not trust the CA of `chain`.
 fn rejects_authority(
     server: &Handshake,
-    chain: &Chain,
+    chain: &CertificateChain,
     local: &LocalCertificates,
     now: i64,
 ) -> bool {

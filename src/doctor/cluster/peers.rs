@@ -9,15 +9,15 @@ use std::time::Duration;
 use futures_util::future::join_all;
 
 use super::activity::transfer;
-use super::checks::{Check, note_unchecked};
-use super::finding::Finding;
+use super::checks::{ClusterCheck, note_unchecked};
+use super::finding::ClusterFinding;
 use super::membership::without;
-use super::survey::{Member, Survey, alternatives, names};
+use super::survey::{ClusterSurvey, SurveyedMember, alternatives, names};
 use crate::base::excerpt::Url;
 use crate::client::Client;
 use crate::client::members::display_name;
-use crate::doctor::Severity;
-use crate::ops::survey::{Evidence, Liveness};
+use crate::doctor::DoctorSeverity;
+use crate::ops::survey::{Liveness, MemberEvidence};
 use crate::pb::etcdserverpb as pb;
 
 /// Lists that differ are requested again after this time, because a change may be in progress.
@@ -34,7 +34,7 @@ pub(super) struct PeerState {
 }
 
 /// Fills in the `PeerState` of the reachable members.
-pub(super) async fn examine(client: &Client, members: &mut [Member]) {
+pub(super) async fn examine(client: &Client, members: &mut [SurveyedMember]) {
     join_all(members.iter_mut().map(async |member| {
         let probe = member.probe(client);
         let Ok(state) = &mut member.state else { return };
@@ -51,33 +51,34 @@ pub(super) async fn examine(client: &Client, members: &mut [Member]) {
     }
 }
 
-async fn fetch_lists(client: &Client, members: &mut [Member]) {
+async fn fetch_lists(client: &Client, members: &mut [SurveyedMember]) {
     join_all(members.iter_mut().map(async |member| {
         let probe = member.probe(client);
         let Ok(state) = &mut member.state else { return };
         if state.peers.read == Some(Ok(())) {
             state.peers.members = match probe.member_list(true).await {
-                Evidence::Found(list) => Some(list.into_reply().members),
+                MemberEvidence::Found(list) => Some(list.into_reply().members),
                 // `member_lists` names the members without a list.
-                Evidence::Missing(_) => None,
+                MemberEvidence::Missing(_) => None,
             };
         }
     }))
     .await;
 }
 
-pub(super) fn reads(survey: &Survey) -> Vec<Finding> {
-    let finding = |severity, message: String| Finding::new(Check::Reads, severity, message);
+pub(super) fn reads(survey: &ClusterSurvey) -> Vec<ClusterFinding> {
+    let finding =
+        |severity, message: String| ClusterFinding::new(ClusterCheck::Reads, severity, message);
     let mut findings = Vec::new();
     for (member, state) in survey.reachable() {
         let Some(Err(reason)) = &state.peers.read else { continue };
-        if let Some(found) = transfer(survey, member, Check::Reads) {
+        if let Some(found) = transfer(survey, member, ClusterCheck::Reads) {
             findings.push(found);
             continue;
         }
         let message =
             format!("{} has a leader, but serves no linearizable read: {reason}", member.name);
-        findings.push(finding(Severity::Error, message).hint(format!(
+        findings.push(finding(DoctorSeverity::Error, message).hint(format!(
             "keep clients away from it; check its disk, and that the other members can reach {}",
             Url::join(&member.peer_urls, ", ")
         )));
@@ -86,9 +87,12 @@ pub(super) fn reads(survey: &Survey) -> Vec<Finding> {
         let served = current_voters(survey);
         let voters = survey.members.iter().filter(|member| !member.is_learner);
         findings.push(match served[..] {
-            [] => finding(Severity::Skipped, "no reachable voter has a leader".to_owned()),
+            [] => finding(DoctorSeverity::Skipped, "no reachable voter has a leader".to_owned()),
             _ => note_unchecked(
-                finding(Severity::Ok, format!("linearizable reads work on {}", names(&served))),
+                finding(
+                    DoctorSeverity::Ok,
+                    format!("linearizable reads work on {}", names(&served)),
+                ),
                 &without(voters, &served),
             ),
         });
@@ -97,14 +101,18 @@ pub(super) fn reads(survey: &Survey) -> Vec<Finding> {
 }
 
 /// Reports the voters that serve reads, but have not completed the raft probe.
-pub(super) fn writes(survey: &Survey) -> Vec<Finding> {
+pub(super) fn writes(survey: &ClusterSurvey) -> Vec<ClusterFinding> {
     let mut stalled = Vec::new();
     let mut findings = Vec::new();
     for (member, state) in survey.reachable().filter(|(_, it)| it.peers.read == Some(Ok(()))) {
         match &state.peers.probe {
             Some(Liveness::Fails(reason)) => stalled.push((reason, member)),
             Some(Liveness::Unknown(gap)) => {
-                findings.push(Finding::new(Check::Writes, Severity::Skipped, gap.to_string()));
+                findings.push(ClusterFinding::new(
+                    ClusterCheck::Writes,
+                    DoctorSeverity::Skipped,
+                    gap.to_string(),
+                ));
             }
             _ => {}
         }
@@ -118,7 +126,8 @@ pub(super) fn writes(survey: &Survey) -> Vec<Finding> {
             "reads work on {}, but a request through raft fails: {reason}",
             names(&members)
         );
-        findings.push(Finding::new(Check::Writes, Severity::Error, message).hint(
+        findings
+            .push(ClusterFinding::new(ClusterCheck::Writes, DoctorSeverity::Error, message).hint(
             "run `sudo ekutl doctor` on each of those nodes; a member skips new writes if it has \
              lost its WAL, or if its database is a copy of a later one",
         ));
@@ -126,17 +135,19 @@ pub(super) fn writes(survey: &Survey) -> Vec<Finding> {
     findings
 }
 
-fn current_voters(survey: &Survey) -> Vec<&Member> {
+fn current_voters(survey: &ClusterSurvey) -> Vec<&SurveyedMember> {
     let served = survey.reachable().filter(|(_, state)| state.peers.read == Some(Ok(())));
     served.map(|(member, _)| member).collect()
 }
 
-pub(super) fn member_lists(survey: &Survey) -> Finding {
-    let finding = |severity, message: String| Finding::new(Check::Membership, severity, message);
+pub(super) fn member_lists(survey: &ClusterSurvey) -> ClusterFinding {
+    let finding = |severity, message: String| {
+        ClusterFinding::new(ClusterCheck::Membership, severity, message)
+    };
     let differences = list_differences(&survey.members);
     if !differences.is_empty() {
         let message = format!("the member lists differ: {}", differences.join("; "));
-        return finding(Severity::Error, message).hint(
+        return finding(DoctorSeverity::Error, message).hint(
             "the members may not agree on a quorum, so change no member and continue no upgrade; \
              `ekutl doctor DATA_DIR` shows what each one has stored",
         );
@@ -144,7 +155,10 @@ pub(super) fn member_lists(survey: &Survey) -> Finding {
     let listed = survey.reachable().filter(|(_, state)| state.peers.members.is_some());
     let listed: Vec<_> = listed.map(|(member, _)| member).collect();
     if listed.len() < 2 {
-        return finding(Severity::Skipped, "there is no second list to compare with".to_owned());
+        return finding(
+            DoctorSeverity::Skipped,
+            "there is no second list to compare with".to_owned(),
+        );
     }
     let mut message = format!("{} have the same members and peer URLs", names(&listed));
     if survey.zombie_gap.is_some() {
@@ -153,11 +167,11 @@ pub(super) fn member_lists(survey: &Survey) -> Finding {
             alternatives(&survey.unreachable())
         );
     }
-    note_unchecked(finding(Severity::Ok, message), &without(&survey.members, &listed))
+    note_unchecked(finding(DoctorSeverity::Ok, message), &without(&survey.members, &listed))
 }
 
 /// Describes each member that the lists disagree on.
-pub(super) fn list_differences(members: &[Member]) -> Vec<String> {
+pub(super) fn list_differences(members: &[SurveyedMember]) -> Vec<String> {
     let lists = members.iter().filter_map(|member| {
         Some((member.name.as_str(), member.state.as_ref().ok()?.peers.members.as_ref()?))
     });
@@ -190,10 +204,11 @@ fn describe_entry(entry: Option<&pb::Member>) -> String {
 ///
 /// A firewall often keeps this machine from all peer URLs. A failure therefore counts only if
 /// another peer URL works, or if no second voter shows that the members can reach each other.
-pub(super) fn peer_urls(survey: &Survey) -> Finding {
-    let finding = |severity, message: &str| Finding::new(Check::PeerUrls, severity, message);
+pub(super) fn peer_urls(survey: &ClusterSurvey) -> ClusterFinding {
+    let finding =
+        |severity, message: &str| ClusterFinding::new(ClusterCheck::PeerUrls, severity, message);
     if survey.members.len() < 2 {
-        return finding(Severity::Skipped, "there is no second member");
+        return finding(DoctorSeverity::Skipped, "there is no second member");
     }
     let mut open = Vec::new();
     let mut closed = Vec::new();
@@ -205,15 +220,15 @@ pub(super) fn peer_urls(survey: &Survey) -> Finding {
         }
     }
     if closed.is_empty() && !open.is_empty() {
-        let found = finding(Severity::Ok, &format!("{} accept connections", names(&open)));
+        let found = finding(DoctorSeverity::Ok, &format!("{} accept connections", names(&open)));
         return note_unchecked(found, &without(&survey.members, &open));
     }
     let is_untried = closed.is_empty();
     if open.is_empty() && (is_untried || survey.is_outside() || current_voters(survey).len() > 1) {
-        return finding(Severity::Skipped, "this machine cannot reach the peer URLs");
+        return finding(DoctorSeverity::Skipped, "this machine cannot reach the peer URLs");
     }
     let list = closed.join(", ");
-    finding(Severity::Warning, &format!("cannot connect to the peer URL of {list}")).hint(
+    finding(DoctorSeverity::Warning, &format!("cannot connect to the peer URL of {list}")).hint(
         "unless a firewall blocks only this machine, no member can reach it either; if it \
          listens elsewhere now, run `ekctl member update NAME --peer-urls URL` for a \
          voter, or add a learner anew",

@@ -5,8 +5,8 @@ use std::time::Duration;
 use futures_util::future::join_all;
 use tokio::time::Instant;
 
-use super::survey::Member;
-use crate::base::tls::{Chain, Greeting, Handshake};
+use super::survey::SurveyedMember;
+use crate::base::tls::{CertificateChain, Greeting, Handshake};
 use crate::client::{Cause, Client, Endpoint, peer_cluster_id};
 use crate::format::schema;
 
@@ -75,7 +75,7 @@ pub(super) async fn server_certificate(
     endpoint: &str,
     cause: Option<&Cause>,
     deadline: Instant,
-) -> Option<Chain> {
+) -> Option<CertificateChain> {
     if !cause.is_some_and(Cause::is_tls_failure) {
         return client.server_certificate(endpoint);
     }
@@ -84,7 +84,7 @@ pub(super) async fn server_certificate(
 }
 
 /// Fills in the server certificate and the peer port of every member.
-pub(super) async fn examine(client: &Client, members: &mut [Member]) {
+pub(super) async fn examine(client: &Client, members: &mut [SurveyedMember]) {
     let has_peers = members.len() > 1;
     let deadline = deadline(client);
     join_all(members.iter_mut().map(async |member| {
@@ -97,7 +97,12 @@ pub(super) async fn examine(client: &Client, members: &mut [Member]) {
     .await;
 }
 
-async fn peer_port(client: &Client, member: &Member, has_peers: bool, by: Instant) -> PeerPort {
+async fn peer_port(
+    client: &Client,
+    member: &SurveyedMember,
+    has_peers: bool,
+    by: Instant,
+) -> PeerPort {
     // The peer URLs of a container or a Pod mean something else on this machine.
     if member.workload.is_some() {
         return PeerPort::default();

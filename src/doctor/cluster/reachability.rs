@@ -1,15 +1,15 @@
 //! Says why a member does not answer, and advises a replacement only where that would help.
 
 use super::activity::{closed_peer_port, transfer};
-use super::checks::Check;
-use super::finding::Finding;
+use super::checks::ClusterCheck;
+use super::finding::ClusterFinding;
 use super::membership::replace;
-use super::survey::{Member, Survey, ids, names};
+use super::survey::{ClusterSurvey, SurveyedMember, ids, names};
 use crate::base::causes::CauseId;
 use crate::base::excerpt::Url;
 use crate::client::Cause;
 use crate::client::members::{OUTSIDE_HINT, same_address};
-use crate::doctor::Severity;
+use crate::doctor::DoctorSeverity;
 
 /// Why a member does not report its status.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -38,7 +38,7 @@ enum Trouble {
 }
 
 impl Trouble {
-    fn of(member: &Member, survey: &Survey) -> Self {
+    fn of(member: &SurveyedMember, survey: &ClusterSurvey) -> Self {
         let is_connected = survey.is_connected(member);
         let is_running =
             is_connected || member.peer_port.has_answered() || member.metrics.is_some();
@@ -114,8 +114,8 @@ impl Trouble {
         matches!(self, OtherCluster(_) | NotStarted | Refused | NoRoute | Unknown)
     }
 
-    fn message(self, member: &Member, reason: &str) -> String {
-        let Member { name, endpoint, .. } = member;
+    fn message(self, member: &SurveyedMember, reason: &str) -> String {
+        let SurveyedMember { name, endpoint, .. } = member;
         match self {
             Self::OtherCluster(id) => {
                 format!("the etcd at the address of {name} belongs to another cluster ({id:x})")
@@ -142,7 +142,7 @@ impl Trouble {
         }
     }
 
-    fn workload_hint(self, member: &Member) -> Option<String> {
+    fn workload_hint(self, member: &SurveyedMember) -> Option<String> {
         use Trouble::{NoRoute, NotJoined, NotStarted, Refused, Unknown, WrongAddress};
         let flags = member.workload.as_ref()?.quoted_flags();
         if !matches!(self, NoRoute | NotJoined | NotStarted | Refused | Unknown | WrongAddress) {
@@ -151,7 +151,7 @@ impl Trouble {
         Some(format!("run `ekutl doctor {flags}`"))
     }
 
-    fn hint(self, member: &Member) -> &'static str {
+    fn hint(self, member: &SurveyedMember) -> &'static str {
         match self {
             // A member publishes its client URLs when it first joins, so this one has no log to lose.
             Self::OtherCluster(_) if member.has_started && member.endpoint.exact().is_empty() => {
@@ -219,8 +219,9 @@ impl Trouble {
     }
 }
 
-pub(super) fn check(survey: &Survey) -> Vec<Finding> {
-    let finding = |severity, message| Finding::new(Check::Reachability, severity, message);
+pub(super) fn check(survey: &ClusterSurvey) -> Vec<ClusterFinding> {
+    let finding =
+        |severity, message| ClusterFinding::new(ClusterCheck::Reachability, severity, message);
     let mut down: Vec<_> =
         survey.unreachable().into_iter().map(|it| (it, Trouble::of(it, survey))).collect();
     down.sort_by_key(|(_, trouble)| trouble.may_need_replacement());
@@ -240,9 +241,10 @@ pub(super) fn check(survey: &Survey) -> Vec<Finding> {
             trouble.workload_hint(member).unwrap_or(trouble.hint(member).to_owned())
         };
         let message = trouble.message(member, reason);
-        findings.push(finding(Severity::Error, message).caused_by(trouble.cause()).hint(hint));
+        findings
+            .push(finding(DoctorSeverity::Error, message).caused_by(trouble.cause()).hint(hint));
     }
-    let with = |test: fn(Trouble) -> bool| -> Vec<&Member> {
+    let with = |test: fn(Trouble) -> bool| -> Vec<&SurveyedMember> {
         down.iter().filter(|(_, trouble)| test(*trouble)).map(|(member, _)| *member).collect()
     };
     let strays = with(|trouble| matches!(trouble, Trouble::OtherCluster(_)));
@@ -269,60 +271,70 @@ pub(super) fn check(survey: &Survey) -> Vec<Finding> {
     for endpoint in survey.foreign_endpoints.iter().filter(|url| !is_reported(url)) {
         let message = format!("{endpoint} belongs to another cluster");
         findings.push(
-            finding(Severity::Error, message)
+            finding(DoctorSeverity::Error, message)
                 .caused_by(CauseId::ClusterIdMismatch)
                 .hint("list the endpoints of only one cluster"),
         );
     }
     for endpoint in &survey.unlisted_endpoints {
         let message = format!("{endpoint} has this cluster's ID, but is not one of its members");
-        findings.push(finding(Severity::Error, message).caused_by(CauseId::SplitCluster).hint(
+        findings
+            .push(finding(DoctorSeverity::Error, message).caused_by(CauseId::SplitCluster).hint(
             "it was removed, or it is a separate cluster after --force-new-cluster or a restore \
              without --initial-cluster; `ekctl member list` at that endpoint alone shows its \
              members; back up each side, and compare them with `ekutl diff` before you stop one",
         ));
     }
     for failure in &survey.failed_endpoints {
-        findings.push(finding(Severity::Warning, format!("cannot use endpoint {failure}")));
+        findings.push(finding(DoctorSeverity::Warning, format!("cannot use endpoint {failure}")));
     }
     if let Some(error) = &survey.member_list_error {
         let message = format!("checked only the given endpoints; cannot list the members: {error}");
-        findings.push(finding(Severity::Warning, message));
+        findings.push(finding(DoctorSeverity::Warning, message));
     }
     if findings.is_empty() {
         let message = format!("{0} of {0} members respond", survey.reachable().count());
-        findings.push(finding(Severity::Ok, message));
+        findings.push(finding(DoctorSeverity::Ok, message));
     }
     findings
 }
 
 /// Explains the silence of a member that waits for a snapshot, or receives one.
-fn explain_catch_up(survey: &Survey, member: &Member, trouble: Trouble) -> Option<Finding> {
+fn explain_catch_up(
+    survey: &ClusterSurvey,
+    member: &SurveyedMember,
+    trouble: Trouble,
+) -> Option<ClusterFinding> {
     let is_waiting = matches!(trouble, Trouble::NotJoined | Trouble::Silent);
     if is_waiting && let Some(found) = closed_peer_port(survey, member) {
         return Some(found);
     }
     // A member answers heartbeats while it receives a snapshot.
     let is_running = matches!(trouble, Trouble::NotJoined | Trouble::ServesOnlyPeers);
-    if is_running { transfer(survey, member, Check::Reachability) } else { None }
+    if is_running { transfer(survey, member, ClusterCheck::Reachability) } else { None }
 }
 
 /// Reports the members whose URLs this machine cannot use. Only their peers can tell that one is down.
-fn check_from_outside(survey: &Survey) -> Vec<Finding> {
+fn check_from_outside(survey: &ClusterSurvey) -> Vec<ClusterFinding> {
     let mut hidden: Vec<_> = survey.members.iter().filter(|it| it.is_out_of_reach).collect();
     if hidden.is_empty() {
         return Vec::new();
     }
     let message =
         format!("this machine is outside the cluster's network (not checked: {})", names(&hidden));
-    let mut findings =
-        vec![Finding::new(Check::Reachability, Severity::Skipped, message).hint(OUTSIDE_HINT)];
+    let mut findings = vec![
+        ClusterFinding::new(ClusterCheck::Reachability, DoctorSeverity::Skipped, message)
+            .hint(OUTSIDE_HINT),
+    ];
     hidden
         .retain(|member| survey.samples().all(|(_, sample)| sample.link(member.id) == [false; 2]));
     if !hidden.is_empty() && survey.samples().next().is_some() {
         let message = format!("no member that answers has a peer connection to {}", names(&hidden));
         let hint = "run `ekutl doctor` for each one: with --pod or --container, or on its node";
-        findings.push(Finding::new(Check::Reachability, Severity::Error, message).hint(hint));
+        findings.push(
+            ClusterFinding::new(ClusterCheck::Reachability, DoctorSeverity::Error, message)
+                .hint(hint),
+        );
     }
     findings
 }

@@ -2,10 +2,12 @@
 
 use std::collections::BTreeMap;
 
-use super::survey::{Member, Survey, ids};
+use super::survey::{ClusterSurvey, SurveyedMember, ids};
 use crate::client::{Cause, Client};
-use crate::ops::membership::Observation;
-use crate::ops::survey::{CATCH_UP_TIME, Lag, Links, Readiness, Replication, find_missing_entries};
+use crate::ops::membership::ClusterObservation;
+use crate::ops::survey::{
+    CATCH_UP_TIME, Lag, PeerLinks, Readiness, Replication, find_missing_entries,
+};
 
 /// Asks the leader how many committed entries each follower lacks. The result is empty if the
 /// leader's `/debug/vars` is unavailable.
@@ -13,7 +15,7 @@ use crate::ops::survey::{CATCH_UP_TIME, Lag, Links, Readiness, Replication, find
 /// The future does not borrow `members`, so the other checks can run while a follower catches up.
 pub(super) fn ask_leader(
     client: &Client,
-    members: &[Member],
+    members: &[SurveyedMember],
 ) -> impl Future<Output = BTreeMap<u64, u64>> + use<> {
     // A deposed leader can still claim the role for a moment.
     let leaders = members.iter().filter(|member| member.is_leader());
@@ -30,28 +32,35 @@ pub(super) fn ask_leader(
 }
 
 /// Leaves out a voter that has stopped, because waiting for it would only delay the report.
-fn running_followers(leader: &Member, members: &[Member]) -> Vec<u64> {
+fn running_followers(leader: &SurveyedMember, members: &[SurveyedMember]) -> Vec<u64> {
     let is_linked = |id| leader.metrics.as_ref().is_some_and(|metrics| metrics.has_link(id));
-    let may_run =
-        |member: &&Member| !matches!(member.cause, Some(Cause::Refused)) || is_linked(member.id);
+    let may_run = |member: &&SurveyedMember| {
+        !matches!(member.cause, Some(Cause::Refused)) || is_linked(member.id)
+    };
     let followers = members.iter().filter(|member| member.id != leader.id && !member.is_learner);
     followers.filter(may_run).map(|member| member.id).collect()
 }
 
-impl Survey {
-    /// Returns the evidence for [`Observation::can_lose`]. Without a member list, it proves nothing.
-    pub(super) fn observation(&self) -> Observation {
+impl ClusterSurvey {
+    /// Returns the evidence for [`ClusterObservation::can_lose`]. Without a member list, it proves
+    /// nothing.
+    pub(super) fn observation(&self) -> ClusterObservation {
         if self.member_list_error.is_some() {
-            return Observation::default();
+            return ClusterObservation::default();
         }
         let pages = self.members.iter().filter_map(|it| Some((it.id, it.metrics.as_ref()?)));
-        Observation::of_voters(self.roles(), &ids(&self.active_voters()), Links::new(pages))
+        ClusterObservation::of_voters(
+            self.roles(),
+            &ids(&self.active_voters()),
+            PeerLinks::new(pages),
+        )
     }
 
     /// Returns why a connected voter cannot store a new entry yet.
-    pub(super) fn lag_of(&self, voter: &Member) -> Option<Lag> {
+    pub(super) fn lag_of(&self, voter: &SurveyedMember) -> Option<Lag> {
         let leader = self.leader().and_then(|(_, id)| self.member(id));
-        let is_heard = leader.and_then(Member::sample).is_some_and(|it| it.has_heard(voter.id));
+        let is_heard =
+            leader.and_then(SurveyedMember::sample).is_some_and(|it| it.has_heard(voter.id));
         let seen = Replication {
             is_connected: is_heard || self.is_connected(voter),
             // Without a link, the sender only tries.

@@ -1,15 +1,15 @@
 //! Checks the size of the databases, and picks the least destructive way to make room.
 
-use super::checks::{Check, METRICS_HINT, describe, names_where};
-use super::finding::Finding;
+use super::checks::{ClusterCheck, METRICS_HINT, describe, names_where};
+use super::finding::ClusterFinding;
 use super::revision::lowest_revision;
-use super::survey::{Member, State, Survey, alternatives, ids, names};
+use super::survey::{ClusterSurvey, State, SurveyedMember, alternatives, ids, names};
 use crate::base::text::size::humanize;
-use crate::doctor::Severity;
-use crate::doctor::repair::{Effect, Fix, FreeSpace, Plan, Remedy, Repair, check};
+use crate::doctor::DoctorSeverity;
+use crate::doctor::repair::{Fix, FreeSpace, Repair, RepairPlan, SpaceRemedy, StepEffect, check};
 use crate::keys::analysis::LeaseSpace;
 use crate::ops::space::{MIN_GAIN_PERCENT, QUOTA_WARNING_PERCENT, fits, is_fragmented, safe_size};
-use crate::ops::survey::{Metrics, Transfer};
+use crate::ops::survey::{MemberMetrics, Transfer};
 
 const QUOTA_ERROR_PERCENT: i64 = 95;
 
@@ -33,8 +33,8 @@ fn need(state: &State) -> Need {
     }
 }
 
-pub(super) fn quota(survey: &Survey) -> Finding {
-    let finding = |severity, message| Finding::new(Check::Quota, severity, message);
+pub(super) fn quota(survey: &ClusterSurvey) -> ClusterFinding {
+    let finding = |severity, message| ClusterFinding::new(ClusterCheck::Quota, severity, message);
     let used = survey.reachable().filter_map(|(member, state)| {
         Some((state.quota_percent()?, member.name.as_str(), state.quota))
     });
@@ -42,12 +42,13 @@ pub(super) fn quota(survey: &Survey) -> Finding {
     if percent < QUOTA_WARNING_PERCENT {
         return match names_where(survey, |_, state| state.quota.is_none()) {
             Some(names) => {
-                finding(Severity::Skipped, format!("unknown for {names}")).hint(METRICS_HINT)
+                finding(DoctorSeverity::Skipped, format!("unknown for {names}")).hint(METRICS_HINT)
             }
-            None => finding(Severity::Ok, format!("at most {percent}% used")),
+            None => finding(DoctorSeverity::Ok, format!("at most {percent}% used")),
         };
     }
-    let severity = if percent < QUOTA_ERROR_PERCENT { Severity::Warning } else { Severity::Error };
+    let severity =
+        if percent < QUOTA_ERROR_PERCENT { DoctorSeverity::Warning } else { DoctorSeverity::Error };
     let mut message = format!("{name} uses {percent}% of its quota");
     let larger: Vec<_> = survey
         .reachable()
@@ -71,19 +72,22 @@ fn releasable_bytes(state: &State) -> Option<i64> {
     Some(state.status.db_size.saturating_sub(used))
 }
 
-pub(super) fn fragmentation(survey: &Survey) -> Finding {
-    let finding = |severity, message| Finding::new(Check::Fragmentation, severity, message);
+pub(super) fn fragmentation(survey: &ClusterSurvey) -> ClusterFinding {
+    let finding =
+        |severity, message| ClusterFinding::new(ClusterCheck::Fragmentation, severity, message);
     let fragmented = describe(survey, |member, state| {
         let free = humanize(releasable_bytes(state)?.unsigned_abs());
         Some(format!("{} can release {free}", member.name))
     });
     let Some(message) = fragmented else {
         return match names_where(survey, |_, state| state.status.db_size_in_use == 0) {
-            Some(names) => finding(Severity::Skipped, format!("unknown for {names}")),
-            None => finding(Severity::Ok, "no member has much free space to release".to_owned()),
+            Some(names) => finding(DoctorSeverity::Skipped, format!("unknown for {names}")),
+            None => {
+                finding(DoctorSeverity::Ok, "no member has much free space to release".to_owned())
+            }
         };
     };
-    let finding = finding(Severity::Warning, message);
+    let finding = finding(DoctorSeverity::Warning, message);
     let mut voters = survey.responding_voters();
     voters.retain(|member| member.state.as_ref().ok().and_then(releasable_bytes).is_some());
     // If the members may hold different data, do not advise defragmentation: the free pages may
@@ -91,25 +95,25 @@ pub(super) fn fragmentation(survey: &Survey) -> Finding {
     if voters.is_empty() || survey.data_is_in_doubt() {
         return finding;
     }
-    finding.then(free_space(survey, Remedy::Defragment, false, &voters))
+    finding.then(free_space(survey, SpaceRemedy::Defragment, false, &voters))
 }
 
 /// Names the leases if they take a notable share of the database.
-pub(super) fn leases(survey: &Survey) -> Option<Finding> {
+pub(super) fn leases(survey: &ClusterSurvey) -> Option<ClusterFinding> {
     let used = survey.reachable().map(|(_, state)| state.status.db_size_in_use).max()?;
-    let finding = |severity, message| Finding::new(Check::Leases, severity, message);
+    let finding = |severity, message| ClusterFinding::new(ClusterCheck::Leases, severity, message);
     match survey.leases.as_ref()? {
         Ok(leases) if leases.is_notable_in(used.unsigned_abs()) => {
-            Some(finding(Severity::Warning, leases.to_string()).hint(LeaseSpace::ADVICE))
+            Some(finding(DoctorSeverity::Warning, leases.to_string()).hint(LeaseSpace::ADVICE))
         }
         Ok(_) => None,
         Err(reason) => {
-            Some(finding(Severity::Skipped, format!("cannot list the leases: {reason}")))
+            Some(finding(DoctorSeverity::Skipped, format!("cannot list the leases: {reason}")))
         }
     }
 }
 
-impl Survey {
+impl ClusterSurvey {
     /// Returns the names of the members that are sending a snapshot to a client.
     pub(crate) fn snapshot_senders(&self) -> Vec<String> {
         let sending = self.members.iter().filter(|it| transfer(it) == Ok(Some(Transfer::Backup)));
@@ -117,24 +121,29 @@ impl Survey {
     }
 }
 
-fn transfer(member: &Member) -> Result<Option<Transfer>, &'static str> {
-    member.metrics.as_ref().map_or(Err("its metrics are missing"), Metrics::transfer)
+fn transfer(member: &SurveyedMember) -> Result<Option<Transfer>, &'static str> {
+    member.metrics.as_ref().map_or(Err("its metrics are missing"), MemberMetrics::transfer)
 }
 
 /// Warns of a backup that the metrics cannot rule out. The plan itself names one that they show.
-fn unseen_backups(voters: &[&Member]) -> Plan {
+fn unseen_backups(voters: &[&SurveyedMember]) -> RepairPlan {
     let unread: Vec<_> = voters.iter().copied().filter(|it| transfer(it).is_err()).collect();
     if unread.is_empty() {
-        return Plan::empty();
+        return RepairPlan::empty();
     }
-    Plan::note(format!(
+    RepairPlan::note(format!(
         "A backup of {} may be running, which the doctor sees only with --metrics-urls. A \
          defragmentation would wait for it, and block all reads until then.",
         alternatives(&unread)
     ))
 }
 
-fn free_space(survey: &Survey, remedy: Remedy, has_alarm: bool, voters: &[&Member]) -> Plan {
+fn free_space(
+    survey: &ClusterSurvey,
+    remedy: SpaceRemedy,
+    has_alarm: bool,
+    voters: &[&SurveyedMember],
+) -> RepairPlan {
     let space = FreeSpace {
         remedy,
         has_alarm,
@@ -145,38 +154,41 @@ fn free_space(survey: &Survey, remedy: Remedy, has_alarm: bool, voters: &[&Membe
         .plan()
         .expecting(lowest_revision(voters))
         .via(&ids(voters));
-    if remedy == Remedy::Disarm { plan } else { unseen_backups(voters).then(plan) }
+    if remedy == SpaceRemedy::Disarm { plan } else { unseen_backups(voters).then(plan) }
 }
 
 /// No status or metric tells live keys from old revisions, and reading them all is the user's choice.
-fn show_live_keys(voters: &[&Member]) -> Plan {
+fn show_live_keys(voters: &[&SurveyedMember]) -> RepairPlan {
     let text = "Read all live keys, and show the largest prefixes. If they fill most of the quota, \
                 the next steps free too little, so delete keys or raise --quota-backend-bytes \
                 on every member, and run `ekctl doctor` again.";
-    Plan::ekctl(text, [Fix::ShowUsage]).via(&ids(voters))
+    RepairPlan::ekctl(text, [Fix::ShowUsage]).via(&ids(voters))
 }
 
 /// For a database without old revisions. Its size in use can be from before the last compaction, so
 /// only `defrag` can measure what it would free.
-fn defragment_if_free(disarm: bool, voters: &[&Member]) -> Plan {
+fn defragment_if_free(disarm: bool, voters: &[&SurveyedMember]) -> RepairPlan {
     let text = "There are no old revisions, so release any space that the last compaction has \
                 freed. A member pauses only if it has such space.";
     let condition = Some(format!("free>{MIN_GAIN_PERCENT}%"));
-    let steps = Plan::ekctl(text, [Fix::Reclaim { compact: false, disarm, condition }]);
-    let plan = voters[0].for_repair().declare(Effect::Defragment).then(steps).then(check());
+    let steps = RepairPlan::ekctl(text, [Fix::Reclaim { compact: false, disarm, condition }]);
+    let plan = voters[0].for_repair().declare(StepEffect::Defragment).then(steps).then(check());
     unseen_backups(voters).then(plan.expecting(lowest_revision(voters)).via(&ids(voters)))
 }
 
-pub(super) fn nospace_alarm(survey: &Survey) -> Option<Finding> {
+pub(super) fn nospace_alarm(survey: &ClusterSurvey) -> Option<ClusterFinding> {
     if !survey.has_alarm("NOSPACE") {
         return None;
     }
     let message = "NOSPACE: the cluster accepts only reads and deletes";
-    Some(make_room(Finding::new(Check::Alarms, Severity::Error, message), survey))
+    Some(make_room(
+        ClusterFinding::new(ClusterCheck::Alarms, DoctorSeverity::Error, message),
+        survey,
+    ))
 }
 
 /// Advises the largest quota of the cluster for all members, if that makes a compaction unnecessary.
-fn equal_quota_hint(survey: &Survey) -> Option<String> {
+fn equal_quota_hint(survey: &ClusterSurvey) -> Option<String> {
     let states = || survey.reachable().map(|(_, state)| state);
     let largest = states().filter_map(|state| state.quota).max()?;
     let helps = states().any(|state| need(state) == Need::Compaction)
@@ -197,7 +209,7 @@ fn equal_quota_hint(survey: &Survey) -> Option<String> {
     ))
 }
 
-fn make_room(finding: Finding, survey: &Survey) -> Finding {
+fn make_room(finding: ClusterFinding, survey: &ClusterSurvey) -> ClusterFinding {
     let voters = survey.responding_voters();
     // If the members may hold different data, suggest no commands. Compaction would discard the
     // history that shows the difference, and disarming would also clear a CORRUPT alarm.
@@ -217,23 +229,23 @@ fn make_room(finding: Finding, survey: &Survey) -> Finding {
     let revision = states().map(State::revision).max().unwrap_or(0);
     let has_history = states().all(|state| state.compact_revision < revision);
     let finding = match states().map(need).max().unwrap_or(Need::Nothing) {
-        Need::Nothing if disarm => finding.then(plan(Remedy::Disarm)),
+        Need::Nothing if disarm => finding.then(plan(SpaceRemedy::Disarm)),
         Need::Nothing => finding.hint("the voters have enough room under their quota"),
-        Need::Defragmentation => finding.then(plan(Remedy::Defragment)),
+        Need::Defragmentation => finding.then(plan(SpaceRemedy::Defragment)),
         Need::Unknown | Need::Compaction if !has_history => {
             finding.then(show_live_keys(&voters)).then(defragment_if_free(disarm, &voters))
         }
-        Need::Unknown => finding.then(plan(Remedy::Defragment)).hint(
+        Need::Unknown => finding.then(plan(SpaceRemedy::Defragment)).hint(
             "the quota is unknown; if the database is still full, repeat the defragmentation \
              with --compact, which discards the old revisions",
         ),
         // Only a compaction makes the size in use outdated.
         Need::Compaction if states().all(|state| state.compact_revision < 0) => {
-            finding.then(show_live_keys(&voters)).then(plan(Remedy::Compact))
+            finding.then(show_live_keys(&voters)).then(plan(SpaceRemedy::Compact))
         }
         Need::Compaction => {
             let smallest = states().filter_map(|state| state.quota).min().unwrap_or(0);
-            let remedy = Remedy::CompactAbove(safe_size(smallest));
+            let remedy = SpaceRemedy::CompactAbove(safe_size(smallest));
             finding.then(show_live_keys(&voters)).then(plan(remedy))
         }
     };

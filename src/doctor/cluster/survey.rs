@@ -7,7 +7,7 @@ use futures_util::future::{join_all, join3};
 
 use super::client_urls::{self, ClientUrls};
 use super::compare::{Comparison, HashPolicy, compare};
-use super::downgrade::{self, Downgrade};
+use super::downgrade::{self, DowngradeState};
 use super::gateway::{self, Gateway};
 use super::metrics;
 use super::peers::{self, PeerState};
@@ -18,7 +18,7 @@ use crate::base::container::Workload;
 use crate::base::excerpt::Url;
 use crate::base::release::EtcdVersion;
 use crate::base::release::faults::authorization_fix;
-use crate::base::tls::Chain;
+use crate::base::tls::CertificateChain;
 use crate::client::members::{Topology, advertises, header, is_outside, reason, same_address};
 use crate::client::{Cause, Client, Endpoint, Error, prometheus};
 use crate::doctor::repair::{FreeBytes, Site};
@@ -27,8 +27,8 @@ use crate::format::schema::Version;
 use crate::keys::analysis::LeaseSpace;
 use crate::ops::space::{lease_space, quota_of, quota_percent};
 use crate::ops::survey::{
-    self, Evidence, FSYNC, Liveness, MemberSurvey, MemberView, Metrics, Probe, Roles, Sample,
-    Testimony,
+    self, FSYNC, Liveness, MemberEvidence, MemberMetrics, MemberProbe, MemberSurvey, MemberView,
+    RaftRoles, Sample, Testimony,
 };
 use crate::ops::v2_api::V2Api;
 use crate::pb::etcdserverpb::{self as pb, StatusResponse};
@@ -47,9 +47,9 @@ pub(crate) struct SurveyOptions<'a> {
 
 /// What is known about a cluster.
 #[derive(Debug, Default)]
-pub(crate) struct Survey {
+pub(crate) struct ClusterSurvey {
     pub(crate) cluster_id: u64,
-    pub(crate) members: Vec<Member>,
+    pub(crate) members: Vec<SurveyedMember>,
     /// Why the member list is unavailable. `members` then covers only the client's endpoints.
     pub(super) member_list_error: Option<String>,
     /// One error per failed metrics URL, and per failed client endpoint that matches no member.
@@ -72,12 +72,12 @@ pub(crate) struct Survey {
     pub(super) missing_entries: BTreeMap<u64, u64>,
     /// The release that the cluster is to be upgraded to.
     pub(super) upgrade: Option<EtcdVersion>,
-    pub(super) downgrade: Downgrade,
+    pub(super) downgrade: DowngradeState,
 }
 
 /// What is known about one member.
 #[derive(Debug)]
-pub(crate) struct Member {
+pub(crate) struct SurveyedMember {
     pub(crate) id: u64,
     /// The member's name, or its ID if it has none.
     pub(crate) name: String,
@@ -103,10 +103,10 @@ pub(crate) struct Member {
     pub(crate) cause: Option<Cause>,
     /// The ID of another cluster that answered at the member's client URL.
     pub(super) other_cluster: Option<u64>,
-    pub(super) server_certificate: Option<Chain>,
+    pub(super) server_certificate: Option<CertificateChain>,
     pub(super) peer_port: PeerPort,
     /// An unreachable member has metrics if it has a separate listener for them.
-    pub(super) metrics: Option<Metrics>,
+    pub(super) metrics: Option<MemberMetrics>,
 }
 
 /// The state of a reachable member.
@@ -134,12 +134,12 @@ pub(crate) struct State {
     pub(super) v2_api: Option<V2Api>,
 }
 
-impl Survey {
-    pub(crate) fn reachable(&self) -> impl Iterator<Item = (&Member, &State)> + Clone {
+impl ClusterSurvey {
+    pub(crate) fn reachable(&self) -> impl Iterator<Item = (&SurveyedMember, &State)> + Clone {
         self.members.iter().filter_map(|member| Some((member, member.state.as_ref().ok()?)))
     }
 
-    pub(super) fn unreachable(&self) -> Vec<&Member> {
+    pub(super) fn unreachable(&self) -> Vec<&SurveyedMember> {
         self.members.iter().filter(|member| member.state.is_err()).collect()
     }
 
@@ -147,13 +147,13 @@ impl Survey {
         self.members.iter().any(|member| member.is_out_of_reach)
     }
 
-    pub(crate) fn member(&self, id: u64) -> Option<&Member> {
+    pub(crate) fn member(&self, id: u64) -> Option<&SurveyedMember> {
         self.members.iter().find(|member| member.id == id)
     }
 
-    pub(crate) fn roles(&self) -> Roles {
+    pub(crate) fn roles(&self) -> RaftRoles {
         let members = self.members.iter().filter(|it| !self.zombies.contains(&it.id));
-        Roles::decide(members.map(|member| Testimony {
+        RaftRoles::decide(members.map(|member| Testimony {
             id: member.id,
             is_listed_as_learner: member.is_learner,
             status: member.state.as_ref().ok().map(|state| &state.status),
@@ -171,7 +171,7 @@ impl Survey {
     }
 
     /// Returns the reachable voters, with the leader last.
-    pub(super) fn responding_voters(&self) -> Vec<&Member> {
+    pub(super) fn responding_voters(&self) -> Vec<&SurveyedMember> {
         let ids = self.voter_ids();
         let mut voters: Vec<_> = self
             .reachable()
@@ -183,14 +183,14 @@ impl Survey {
     }
 
     /// Returns the reachable voters that work, with the leader last.
-    pub(super) fn active_voters(&self) -> Vec<&Member> {
+    pub(super) fn active_voters(&self) -> Vec<&SurveyedMember> {
         let mut voters = self.responding_voters();
         voters.retain(|member| self.is_active(member) && self.lag_of(member).is_none());
         voters
     }
 
     /// Returns whether the member follows the leader, and failed no request.
-    pub(super) fn is_active(&self, member: &Member) -> bool {
+    pub(super) fn is_active(&self, member: &SurveyedMember) -> bool {
         let leader = self.leader().map(|(_, id)| id);
         member.state.as_ref().is_ok_and(|state| {
             Some(state.status.leader) == leader && (member.is_learner || state.has_quorum())
@@ -199,7 +199,7 @@ impl Survey {
 
     /// Returns whether the member works with its peers. For an unreachable member, their metrics
     /// must show that.
-    pub(super) fn is_connected(&self, member: &Member) -> bool {
+    pub(super) fn is_connected(&self, member: &SurveyedMember) -> bool {
         if member.state.is_ok() {
             return self.is_active(member);
         }
@@ -208,11 +208,11 @@ impl Survey {
             && peers().all(|sample| sample.link(member.id) == [true; 2])
     }
 
-    pub(super) fn samples(&self) -> impl Iterator<Item = (&Member, Sample<'_>)> {
+    pub(super) fn samples(&self) -> impl Iterator<Item = (&SurveyedMember, Sample<'_>)> {
         self.members.iter().filter_map(|member| Some((member, member.sample()?)))
     }
 
-    pub(super) fn version_of<'m>(&self, member: &'m Member) -> Option<&'m str> {
+    pub(super) fn version_of<'m>(&self, member: &'m SurveyedMember) -> Option<&'m str> {
         let port = &member.peer_port;
         match &member.state {
             Ok(state) => Some(&state.status.version),
@@ -230,7 +230,7 @@ impl Survey {
         !self.alarmed(alarm).is_empty()
     }
 
-    pub(super) fn all_agree(&self, members: &[&Member]) -> bool {
+    pub(super) fn all_agree(&self, members: &[&SurveyedMember]) -> bool {
         members.iter().all(|a| members.iter().all(|b| self.comparison.agreement.agree(a.id, b.id)))
     }
 
@@ -246,23 +246,23 @@ impl Survey {
     }
 }
 
-pub(super) fn names(members: &[&Member]) -> String {
+pub(super) fn names(members: &[&SurveyedMember]) -> String {
     members.iter().map(|member| member.name.as_str()).collect::<Vec<_>>().join(", ")
 }
 
-pub(super) fn ids(members: &[&Member]) -> Vec<u64> {
+pub(super) fn ids(members: &[&SurveyedMember]) -> Vec<u64> {
     members.iter().map(|member| member.id).collect()
 }
 
 /// Returns a list such as "m2 or m3".
-pub(super) fn alternatives(members: &[&Member]) -> String {
+pub(super) fn alternatives(members: &[&SurveyedMember]) -> String {
     members.iter().map(|member| member.name.as_str()).collect::<Vec<_>>().join(" or ")
 }
 
-impl Member {
+impl SurveyedMember {
     /// Returns the probe of its client port.
-    pub(super) fn probe(&self, client: &Client) -> Probe {
-        Probe::new(client, self.id, &self.name, &self.endpoint.address())
+    pub(super) fn probe(&self, client: &Client) -> MemberProbe {
+        MemberProbe::new(client, self.id, &self.name, &self.endpoint.address())
     }
 
     pub(super) async fn status(&self, client: &Client) -> Result<StatusResponse, String> {
@@ -335,7 +335,10 @@ impl State {
 /// Surveys the cluster behind `client`, whose timeout applies to each request.
 ///
 /// Fails only if none of the client's endpoints reports its status.
-pub(crate) async fn survey(client: &Client, options: SurveyOptions<'_>) -> Result<Survey, Error> {
+pub(crate) async fn survey(
+    client: &Client,
+    options: SurveyOptions<'_>,
+) -> Result<ClusterSurvey, Error> {
     let mut topology = Topology::discover(client).await?;
     // The client quotes the URLs that it dials, and keeps each server's certificate by its URL.
     for url in topology.members.iter_mut().flat_map(|member| &mut member.client_ur_ls) {
@@ -402,7 +405,7 @@ pub(crate) async fn survey(client: &Client, options: SurveyOptions<'_>) -> Resul
     let client_urls = client_urls::examine(client, topology, &members).await;
     let comparison = compare(client, &members, options.hashes).await;
     metrics::finish(client, probes, &mut members, options.sample).await;
-    Ok(Survey {
+    Ok(ClusterSurvey {
         leases,
         zombies,
         zombie_gap,
@@ -422,8 +425,9 @@ pub(crate) async fn survey(client: &Client, options: SurveyOptions<'_>) -> Resul
 }
 
 /// Returns a voter that has a leader. It prefers one that has served a read, and then the leader.
-fn best_voter(members: &[Member]) -> Option<&Member> {
-    let has_leader = |it: &&Member| it.state.as_ref().is_ok_and(|state| state.status.leader != 0);
+fn best_voter(members: &[SurveyedMember]) -> Option<&SurveyedMember> {
+    let has_leader =
+        |it: &&SurveyedMember| it.state.as_ref().is_ok_and(|state| state.status.leader != 0);
     let voters = members.iter().filter(|member| !member.is_learner).filter(has_leader);
     voters.max_by_key(|it| (it.state.as_ref().is_ok_and(State::has_quorum), it.is_leader()))
 }
@@ -431,7 +435,7 @@ fn best_voter(members: &[Member]) -> Option<&Member> {
 async fn find_zombies(
     client: &Client,
     probes: &MemberSurvey,
-    members: &[Member],
+    members: &[SurveyedMember],
 ) -> Result<Vec<u64>, String> {
     // A zombie never answers.
     let silent: Vec<_> = members.iter().filter(|it| it.state.is_err()).map(|it| it.id).collect();
@@ -445,8 +449,8 @@ async fn find_zombies(
 }
 
 /// Marks the members whose release has authorization bypasses, if authentication is on.
-async fn find_auth_bypasses(client: &Client, members: &mut [Member]) -> Result<(), String> {
-    let is_affected = |member: &Member| {
+async fn find_auth_bypasses(client: &Client, members: &mut [SurveyedMember]) -> Result<(), String> {
+    let is_affected = |member: &SurveyedMember| {
         let version = member.state.as_ref().ok().and_then(|it| Version::parse(&it.status.version));
         !member.is_ekd() && version.is_some_and(|it| authorization_fix(&it).is_some())
     };
@@ -467,7 +471,7 @@ async fn find_auth_bypasses(client: &Client, members: &mut [Member]) -> Result<(
 
 /// Returns the members in the order of `probes`, with their statuses and a first reading of their
 /// metrics.
-async fn gather_members(client: &Client, probes: &MemberSurvey) -> Vec<Member> {
+async fn gather_members(client: &Client, probes: &MemberSurvey) -> Vec<SurveyedMember> {
     let listed = probes.members();
     let mut views =
         join_all(listed.iter().map(|member| MemberView::find(client, probes, member))).await;
@@ -491,14 +495,14 @@ fn describe(
     listed: &pb::Member,
     view: MemberView,
     is_outside: bool,
-) -> Member {
+) -> SurveyedMember {
     let metrics_error = view.metrics_gap().map(|gap| gap.reason.clone());
     let metrics = match view.metrics_reply {
-        Some(Evidence::Found(metrics)) => Some(metrics.into_reply()),
-        Some(Evidence::Missing(_)) | None => None,
+        Some(MemberEvidence::Found(metrics)) => Some(metrics.into_reply()),
+        Some(MemberEvidence::Missing(_)) | None => None,
     };
     let location = view.location;
-    Member {
+    SurveyedMember {
         id: view.id,
         name: view.name,
         workload: client.service_at(&location.endpoint).map(|it| it.workload.clone()),
@@ -529,7 +533,7 @@ fn describe(
 async fn examine(
     client: &Client,
     topology: &Topology,
-    members: &mut [Member],
+    members: &mut [SurveyedMember],
     upgrade: Option<EtcdVersion>,
 ) {
     let states = members.iter().filter_map(|member| member.state.as_ref().ok());

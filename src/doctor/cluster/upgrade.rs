@@ -1,20 +1,23 @@
 //! Checks whether a rolling upgrade to an etcd release can begin.
 
-use super::checks::{Check, group};
-use super::finding::Finding;
-use super::survey::{Member, Survey, names};
+use super::checks::{ClusterCheck, group};
+use super::finding::ClusterFinding;
+use super::survey::{ClusterSurvey, SurveyedMember, names};
 use crate::base::release::{EtcdVersion, Version};
 use crate::client::Client;
-use crate::deployment::CommandLine;
-use crate::doctor::Severity;
+use crate::deployment::EtcdCommandLine;
+use crate::doctor::DoctorSeverity;
 use crate::doctor::upgrade::{Flags, TURN_OFF_V2_API, V2_API_DANGER, find_flags, obstacle};
-use crate::ops::survey::{Probe, fetch_arguments};
+use crate::ops::survey::{MemberProbe, fetch_arguments};
 use crate::ops::v2_api::V2Api;
 
 /// Reads the command line of a member.
-pub(super) async fn fetch_flags(member: &Probe, target: EtcdVersion) -> Result<Flags, String> {
+pub(super) async fn fetch_flags(
+    member: &MemberProbe,
+    target: EtcdVersion,
+) -> Result<Flags, String> {
     let arguments = fetch_arguments(member).await.map_err(|gap| gap.reason)?;
-    Ok(find_flags(&CommandLine::parse(&arguments), target))
+    Ok(find_flags(&EtcdCommandLine::parse(&arguments), target))
 }
 
 /// Asks whether the v2 API is on, if the upgrade removes it from the member.
@@ -38,7 +41,7 @@ pub(super) async fn fetch_v2_api(
     Some(answer)
 }
 
-pub(super) fn check(survey: &Survey, target: EtcdVersion) -> Vec<Finding> {
+pub(super) fn check(survey: &ClusterSurvey, target: EtcdVersion) -> Vec<ClusterFinding> {
     let mut findings = v2_api(survey, target);
     findings.extend(versions(survey, target));
     findings.extend(flags(survey, target));
@@ -47,16 +50,16 @@ pub(super) fn check(survey: &Survey, target: EtcdVersion) -> Vec<Finding> {
         let list =
             if unchecked.is_empty() { "the other members".into() } else { names(&unchecked) };
         let message = format!("cannot check {list}; an upgrade needs a healthy cluster");
-        findings.push(Finding::new(Check::Upgrade, Severity::Error, message));
+        findings.push(ClusterFinding::new(ClusterCheck::Upgrade, DoctorSeverity::Error, message));
     }
     let message = "v2 data, leftover members and old WAL entries are visible only in the files";
-    findings.push(Finding::new(Check::Upgrade, Severity::Skipped, message).hint(format!(
+    findings.push(ClusterFinding::new(ClusterCheck::Upgrade, DoctorSeverity::Skipped, message).hint(format!(
         "run `ekutl doctor DATA_DIR --etcd-version {target}` for each member before you upgrade it"
     )));
     findings
 }
 
-fn v2_api(survey: &Survey, target: EtcdVersion) -> Vec<Finding> {
+fn v2_api(survey: &ClusterSurvey, target: EtcdVersion) -> Vec<ClusterFinding> {
     let answers = survey.reachable().filter_map(|(member, state)| Some((state.v2_api?, member)));
     group(answers)
         .into_iter()
@@ -64,43 +67,48 @@ fn v2_api(survey: &Survey, target: EtcdVersion) -> Vec<Finding> {
         .collect()
 }
 
-fn judge_v2_api(answer: V2Api, members: &[&Member], target: EtcdVersion) -> Finding {
+fn judge_v2_api(answer: V2Api, members: &[&SurveyedMember], target: EtcdVersion) -> ClusterFinding {
     let members = names(members);
     match answer {
         V2Api::On => {
             let message = format!("the v2 API is on at {members}, so {V2_API_DANGER}");
-            Finding::new(Check::Upgrade, Severity::Error, message).hint(TURN_OFF_V2_API)
+            ClusterFinding::new(ClusterCheck::Upgrade, DoctorSeverity::Error, message)
+                .hint(TURN_OFF_V2_API)
         }
-        V2Api::Off => {
-            Finding::new(Check::Upgrade, Severity::Ok, format!("the v2 API is off at {members}"))
-        }
+        V2Api::Off => ClusterFinding::new(
+            ClusterCheck::Upgrade,
+            DoctorSeverity::Ok,
+            format!("the v2 API is off at {members}"),
+        ),
         V2Api::Unknown => {
             let message = format!("cannot tell whether the v2 API is on at {members}");
-            Finding::new(Check::Upgrade, Severity::Skipped, message)
+            ClusterFinding::new(ClusterCheck::Upgrade, DoctorSeverity::Skipped, message)
                 .hint(format!("run `sudo ekutl doctor --etcd-version {target}` on each node"))
         }
     }
 }
 
 /// Returns one finding per distinct problem, or one that there is none.
-fn versions(survey: &Survey, target: EtcdVersion) -> Vec<Finding> {
+fn versions(survey: &ClusterSurvey, target: EtcdVersion) -> Vec<ClusterFinding> {
     let by_version =
         group(survey.reachable().map(|(member, state)| (&state.status.version, member)));
     let mut findings = Vec::from_iter(survey.downgrade.upgrade_obstacle(target));
     for (version, members) in &by_version {
         let Some(hint) = obstacle(version, target) else { continue };
         let message = format!("cannot upgrade from {version} to {target} on {}", names(members));
-        findings.push(Finding::new(Check::Upgrade, Severity::Error, message).hint(hint));
+        findings.push(
+            ClusterFinding::new(ClusterCheck::Upgrade, DoctorSeverity::Error, message).hint(hint),
+        );
     }
-    if findings.iter().all(|finding| finding.severity != Severity::Error) {
+    if findings.iter().all(|finding| finding.severity != DoctorSeverity::Error) {
         let list: Vec<_> = by_version.iter().map(|(version, _)| version.as_str()).collect();
         let message = format!("the running versions allow {target}: {}", list.join(", "));
-        findings.push(Finding::new(Check::Upgrade, Severity::Ok, message));
+        findings.push(ClusterFinding::new(ClusterCheck::Upgrade, DoctorSeverity::Ok, message));
     }
     findings
 }
 
-fn flags(survey: &Survey, target: EtcdVersion) -> Vec<Finding> {
+fn flags(survey: &ClusterSurvey, target: EtcdVersion) -> Vec<ClusterFinding> {
     let results =
         survey.reachable().filter_map(|(member, state)| Some((state.flags.as_ref()?, member)));
     let by_result = group(results);
@@ -110,23 +118,25 @@ fn flags(survey: &Survey, target: EtcdVersion) -> Vec<Finding> {
         match result {
             Ok(Flags { removed, .. }) if !removed.is_empty() => {
                 let message = format!("etcd {target} rejects {} on {members}", removed.join(", "));
-                Finding::new(Check::Upgrade, Severity::Error, message)
+                ClusterFinding::new(ClusterCheck::Upgrade, DoctorSeverity::Error, message)
                     .hint(format!("etcd's upgrade guide for {target} names the replacements"))
             }
             Ok(Flags { has_config_file: true, .. }) => {
                 let message = format!("cannot check the --config-file of {members}");
-                Finding::new(Check::Upgrade, Severity::Warning, message).hint(compare)
+                ClusterFinding::new(ClusterCheck::Upgrade, DoctorSeverity::Warning, message)
+                    .hint(compare)
             }
             Ok(_) => {
                 let message = format!(
                     "no removed flag is on the command line of {members} (not checked: ETCD_* \
                      variables)"
                 );
-                Finding::new(Check::Upgrade, Severity::Ok, message)
+                ClusterFinding::new(ClusterCheck::Upgrade, DoctorSeverity::Ok, message)
             }
             Err(reason) => {
                 let message = format!("cannot read the flags of {members}: {reason}");
-                Finding::new(Check::Upgrade, Severity::Warning, message).hint(compare)
+                ClusterFinding::new(ClusterCheck::Upgrade, DoctorSeverity::Warning, message)
+                    .hint(compare)
             }
         }
     });

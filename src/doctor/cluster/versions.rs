@@ -1,17 +1,17 @@
 //! Checks the releases that the members run.
 
-use super::checks::{Check, group, note_unchecked};
-use super::downgrade::Downgrade;
-use super::finding::Finding;
+use super::checks::{ClusterCheck, group, note_unchecked};
+use super::downgrade::DowngradeState;
+use super::finding::ClusterFinding;
 use super::peers::list_differences;
-use super::survey::{Member, Survey, names};
+use super::survey::{ClusterSurvey, SurveyedMember, names};
 use crate::base::release::faults::{authorization_fix, later_fixes, production_warning};
 use crate::base::release::skipped_minor;
-use crate::doctor::Severity;
+use crate::doctor::DoctorSeverity;
 use crate::format::schema::Version;
 
 /// Reports a downgrade, mixed versions, and releases with serious known faults.
-pub(super) fn check(survey: &Survey) -> Vec<Finding> {
+pub(super) fn check(survey: &ClusterSurvey) -> Vec<ClusterFinding> {
     let groups = group_by_version(survey);
     let list = groups.iter().map(|(text, _)| *text).collect::<Vec<_>>().join(", ");
     let mut releases = Vec::new();
@@ -26,7 +26,7 @@ pub(super) fn check(survey: &Survey) -> Vec<Finding> {
         findings.push(skipped);
     } else if groups.len() > 1 && findings.is_empty() {
         let mut mixed =
-            finding(Severity::Warning, format!("members run different versions: {list}"));
+            finding(DoctorSeverity::Warning, format!("members run different versions: {list}"));
         // Members that disagree about the membership must be repaired before they are upgraded.
         if list_differences(&survey.members).is_empty() {
             mixed = mixed.hint("finish the upgrade, one member at a time");
@@ -45,15 +45,15 @@ pub(super) fn check(survey: &Survey) -> Vec<Finding> {
 struct Release<'a> {
     text: &'a str,
     version: Version,
-    members: &'a [&'a Member],
+    members: &'a [&'a SurveyedMember],
 }
 
-fn finding(severity: Severity, message: String) -> Finding {
-    Finding::new(Check::Versions, severity, message)
+fn finding(severity: DoctorSeverity, message: String) -> ClusterFinding {
+    ClusterFinding::new(ClusterCheck::Versions, severity, message)
 }
 
 /// The oldest version comes first.
-fn group_by_version(survey: &Survey) -> Vec<(&str, Vec<&Member>)> {
+fn group_by_version(survey: &ClusterSurvey) -> Vec<(&str, Vec<&SurveyedMember>)> {
     let known =
         survey.members.iter().filter_map(|member| Some((survey.version_of(member)?, member)));
     let mut groups = group(known);
@@ -63,7 +63,7 @@ fn group_by_version(survey: &Survey) -> Vec<(&str, Vec<&Member>)> {
     groups
 }
 
-fn skipped_version(releases: &[Release<'_>]) -> Option<Finding> {
+fn skipped_version(releases: &[Release<'_>]) -> Option<ClusterFinding> {
     let [oldest, .., newest] = releases else { return None };
     let old = &oldest.version;
     let new = &newest.version;
@@ -72,22 +72,22 @@ fn skipped_version(releases: &[Release<'_>]) -> Option<Finding> {
     let next = skipped_minor(old.minor, new.minor)?;
     let message =
         format!("a minor version was skipped: {new} runs on {ahead}, and {old} on {behind}");
-    Some(finding(Severity::Error, message).hint(format!(
+    Some(finding(DoctorSeverity::Error, message).hint(format!(
         "etcd upgrades by one minor version at a time, and {new} can panic when an older member \
          restarts; run 3.{next} on {ahead} first, and then on {behind}"
     )))
 }
 
-fn unfit_for_production(release: &Release<'_>) -> Option<Finding> {
+fn unfit_for_production(release: &Release<'_>) -> Option<ClusterFinding> {
     let message = production_warning(&release.version)?;
     let members = names(release.members);
     let hint =
         format!("upgrade {members} to the latest patch of a maintained version, one at a time");
-    Some(finding(Severity::Warning, message).hint(hint))
+    Some(finding(DoctorSeverity::Warning, message).hint(hint))
 }
 
 /// A bypass matters only if the cluster relies on authentication.
-fn authorization_bypass(release: &Release<'_>) -> Option<Finding> {
+fn authorization_bypass(release: &Release<'_>) -> Option<ClusterFinding> {
     let Release { text, version, members } = release;
     let mut states = members.iter().flat_map(|member| &member.state);
     if !states.any(|state| state.has_auth_bypass) {
@@ -96,15 +96,15 @@ fn authorization_bypass(release: &Release<'_>) -> Option<Finding> {
     let fix = authorization_fix(version)?;
     let message = format!("authentication is on, but {text} has known authorization bypasses");
     let hint = format!("upgrade {} to {fix} or a later patch, one at a time", names(members));
-    Some(finding(Severity::Warning, message).hint(hint))
+    Some(finding(DoctorSeverity::Warning, message).hint(hint))
 }
 
 /// States the version in `list`, given that nothing is wrong with it.
-fn summary(survey: &Survey, list: String, releases: &[Release<'_>]) -> Finding {
+fn summary(survey: &ClusterSurvey, list: String, releases: &[Release<'_>]) -> ClusterFinding {
     let unknown: Vec<_> =
         survey.members.iter().filter(|member| survey.version_of(member).is_none()).collect();
-    let mut found = note_unchecked(finding(Severity::Ok, list), &unknown);
-    if matches!(survey.downgrade, Downgrade::Unknown(_)) {
+    let mut found = note_unchecked(finding(DoctorSeverity::Ok, list), &unknown);
+    if matches!(survey.downgrade, DowngradeState::Unknown(_)) {
         found.message += " (not checked: whether a downgrade is in progress)";
     }
     let of_etcd = releases.iter().filter(|release| !release.members.iter().all(|it| it.is_ekd()));

@@ -5,22 +5,23 @@ use std::path::PathBuf;
 use super::causes::Causes;
 use super::evidence::Removal;
 use super::live_keys::{describe_live_keys, is_full_of_live_keys};
-use super::subject::Subject;
+use super::subject::ExaminedInput;
 use crate::deployment::server_config::Flag;
-use crate::doctor::Start;
+use crate::doctor::StartForecast;
 use crate::doctor::repair::{
-    Command, Effect, Files, Fix, FreeSpace, Identity, Member, Plan, Presence, Procedure,
-    RaiseQuota, Remedy, Repair, Replace, check, find_missing_keys, rename, unused,
+    FileAccess, Fix, FreeSpace, MemberIdentity, MemberPresence, Procedure, RaiseQuota, Repair,
+    RepairCommand, RepairMember, RepairPlan, Replace, SpaceRemedy, StepEffect, check,
+    find_missing_keys, rename, unused,
 };
 use crate::format::data_dir::layout;
 use crate::format::schema::quorum;
-use crate::inspect::verify::{Cause, Severity};
+use crate::inspect::verify::{FindingCause, Severity};
 use crate::ops::space::{MIN_GAIN_PERCENT, fits, is_fragmented, safe_size};
 use crate::pb::etcdserverpb::AlarmType;
 
 /// Chooses the advice for the most serious problem. Adds a warning if no cause explains that advice.
 pub(super) fn choose(
-    subject: &Subject<'_>,
+    subject: &ExaminedInput<'_>,
     causes: &Causes<'_>,
     warnings: &mut Vec<String>,
 ) -> Vec<Procedure> {
@@ -36,7 +37,7 @@ pub(super) fn choose(
     let damaged = verdict == Severity::Damaged;
     let (size, free) = evidence.sizes();
     let mut steps = Vec::new();
-    if evidence.has(&Cause::UnknownVersion) {
+    if evidence.has(&FindingCause::UnknownVersion) {
         steps.push(Procedure::new(
             "Keep the files unchanged, and check them with a newer etcdkit.",
             [],
@@ -59,11 +60,11 @@ pub(super) fn choose(
     } else if evidence.only_snap_files_damaged() && causes.boot.starts_without_damaged_snap_files()
     {
         steps.push(set_snap_files_aside(subject));
-    } else if damaged || causes.by_files >= Start::Hangs || evidence.removal().is_some() {
+    } else if damaged || causes.by_files >= StartForecast::Hangs || evidence.removal().is_some() {
         steps.extend(recover(subject));
     } else if verdict == Severity::Unread {
         // The remaining advice discards pages or history, so it needs a passed assessment.
-        if evidence.has(&Cause::WalEnd) {
+        if evidence.has(&FindingCause::WalEnd) {
             steps.push(find_wal_end(subject));
         }
     } else if alarms.contains(&AlarmType::Corrupt) {
@@ -74,7 +75,7 @@ pub(super) fn choose(
         warnings.push("the database is fragmented: at least half of it is free space".to_owned());
         let is_in_place = evidence.directory.is_some() && subject.archive.is_none();
         if is_in_place && space_obstacle(subject).is_none() {
-            steps.push(make_room(subject, "This is optional.", Remedy::Defragment, false));
+            steps.push(make_room(subject, "This is optional.", SpaceRemedy::Defragment, false));
         }
     }
     match prerequisites(subject, causes) {
@@ -84,7 +85,7 @@ pub(super) fn choose(
 }
 
 /// Returns what must happen before any of the alternatives.
-fn prerequisites(subject: &Subject<'_>, causes: &Causes<'_>) -> Option<Procedure> {
+fn prerequisites(subject: &ExaminedInput<'_>, causes: &Causes<'_>) -> Option<Procedure> {
     let mut texts = Vec::new();
     // The remedy for a blocker needs a running etcd, and a repair of the damage replaces these files.
     if subject.evidence.report.verdict() != Severity::Damaged {
@@ -99,7 +100,7 @@ fn prerequisites(subject: &Subject<'_>, causes: &Causes<'_>) -> Option<Procedure
 }
 
 /// Recommends ways to get rid of damage.
-fn recover(subject: &Subject<'_>) -> Vec<Procedure> {
+fn recover(subject: &ExaminedInput<'_>) -> Vec<Procedure> {
     let evidence = &subject.evidence;
     let rebuild =
         |text: &str, uses_backup| subject.rebuild(text, subject, &[], Vec::new(), uses_backup);
@@ -142,8 +143,8 @@ fn recover(subject: &Subject<'_>) -> Vec<Procedure> {
 }
 
 /// Recommends how a member with an empty directory gets its data.
-pub(super) fn fill_empty(subject: &Subject<'_>) -> Vec<Procedure> {
-    let replace = Plan::note(
+pub(super) fn fill_empty(subject: &ExaminedInput<'_>) -> Vec<Procedure> {
+    let replace = RepairPlan::note(
         "If the member has run before, replace it. The others remember its old log, so it cannot \
          return under its old ID.",
     )
@@ -159,7 +160,7 @@ pub(super) fn fill_empty(subject: &Subject<'_>) -> Vec<Procedure> {
 }
 
 /// Recommends what to do if the WAL may have lost its end, but the files do not prove that.
-fn find_wal_end(subject: &Subject<'_>) -> Procedure {
+fn find_wal_end(subject: &ExaminedInput<'_>) -> Procedure {
     let otherwise = if subject.evidence.other_voters().is_empty() {
         "If this is the original, etcd probably crashed there, and you can start it."
     } else {
@@ -174,7 +175,7 @@ fn find_wal_end(subject: &Subject<'_>) -> Procedure {
     )
 }
 
-fn set_snap_files_aside(subject: &Subject<'_>) -> Procedure {
+fn set_snap_files_aside(subject: &ExaminedInput<'_>) -> Procedure {
     let mut files: Vec<&PathBuf> = Vec::new();
     // The files of an archive cannot be changed in place.
     if subject.archive.is_none() {
@@ -183,11 +184,11 @@ fn set_snap_files_aside(subject: &Subject<'_>) -> Procedure {
     }
     let commands = files.into_iter().map(|file| rename(file, &unused(file, ".broken")));
     let text = "Set the damaged .snap file aside. etcd can start without it.";
-    let plan = Plan::each(text, commands.map(Command::Shell));
+    let plan = RepairPlan::each(text, commands.map(RepairCommand::Shell));
     subject.connection().via_member(plan.then(start_and(subject, None)))
 }
 
-fn is_running(subject: &Subject<'_>) -> bool {
+fn is_running(subject: &ExaminedInput<'_>) -> bool {
     // A copy of a container's data has no lock.
     subject.state.runs()
         || subject.evidence.report.live
@@ -195,7 +196,7 @@ fn is_running(subject: &Subject<'_>) -> bool {
 }
 
 /// Starts the member unless it runs, and continues with `then`, or else with the last check.
-fn start_and(subject: &Subject<'_>, then: Option<Plan>) -> Plan {
+fn start_and(subject: &ExaminedInput<'_>, then: Option<RepairPlan>) -> RepairPlan {
     if is_running(subject) {
         return then.unwrap_or_else(check);
     }
@@ -204,18 +205,18 @@ fn start_and(subject: &Subject<'_>, then: Option<Plan>) -> Plan {
 
 /// Adds `member` to its cluster under a new ID. `selector` names the old one, unless it is removed.
 pub(crate) fn rejoin(
-    subject: Option<&Subject<'_>>,
-    member: Member,
+    subject: Option<&ExaminedInput<'_>>,
+    member: RepairMember,
     selector: Option<String>,
-) -> Plan {
+) -> RepairPlan {
     let data = subject.map(|subject| &subject.evidence).filter(|data| !data.is_empty());
     let staying = data.into_iter().flat_map(|data| {
         let own = data.listed_id(&member.identity);
         let others = data.members.iter().filter(move |(id, _)| Some(**id) != own);
-        others.map(|(_, facts)| Identity::stored(facts))
+        others.map(|(_, facts)| MemberIdentity::stored(facts))
     });
     let staying = staying.collect();
-    let mut between = Vec::from_iter(subject.and_then(Subject::learner_note));
+    let mut between = Vec::from_iter(subject.and_then(ExaminedInput::learner_note));
     if data.is_some_and(|data| !data.alarmed(AlarmType::Corrupt).is_empty()) {
         between.push(disarm());
     }
@@ -225,7 +226,7 @@ pub(crate) fn rejoin(
 }
 
 /// Compares a member that may hold the only copy of some writes with the other members.
-pub(crate) fn compare_first(member: &Member) -> Plan {
+pub(crate) fn compare_first(member: &RepairMember) -> RepairPlan {
     let text = format!(
         "{} may hold writes that the others lack, for example after a restore or \
          --force-new-cluster.",
@@ -239,31 +240,31 @@ pub(crate) fn compare_first(member: &Member) -> Plan {
         }
         None => "Run `ekctl diff DIR` against the others, with a copy of its data directory.",
     };
-    Plan::note(text).then(Plan::ekctl(how, data.map(|data| Fix::Compare { data }))).then(
-        Plan::note(
+    RepairPlan::note(text)
+        .then(RepairPlan::ekctl(how, data.map(|data| Fix::Compare { data })))
+        .then(RepairPlan::note(
             "If the others lack data that you need, stop here: `ekutl doctor --quorum-lost DIR` \
          rebuilds the cluster from this member, but loses the keys that only the others have.",
-        ),
-    )
+        ))
 }
 
 /// Checks the files of a stopped member whose data differs. Every plan checks a running one.
-pub(super) fn check_keys(member: &Member) -> Plan {
+pub(super) fn check_keys(member: &RepairMember) -> RepairPlan {
     if member.state.runs() {
-        return Plan::empty();
+        return RepairPlan::empty();
     }
-    readable_data(member).map_or_else(Plan::empty, |data| find_missing_keys(member, data))
+    readable_data(member).map_or_else(RepairPlan::empty, |data| find_missing_keys(member, data))
 }
 
 /// Returns the argument with which `ekctl diff` reads the member's files.
-fn readable_data(member: &Member) -> Option<PathBuf> {
-    let Files::Local { data, wal, .. } = &member.site.files else { return None };
+fn readable_data(member: &RepairMember) -> Option<PathBuf> {
+    let FileAccess::Local { data, wal, .. } = &member.site.files else { return None };
     Some(if wal.is_some() { data.join(layout::DATABASE) } else { data.clone() })
 }
 
-fn replace(subject: &Subject<'_>, introduction: &str) -> Procedure {
+fn replace(subject: &ExaminedInput<'_>, introduction: &str) -> Procedure {
     let evidence = &subject.evidence;
-    let configured = Identity::stored(&subject.settings.member_facts());
+    let configured = MemberIdentity::stored(&subject.settings.member_facts());
     // A removal by the ID in a copy would remove the healthy original.
     let is_other = |id: &u64| {
         evidence.members.contains_key(id) && evidence.listed_id(&configured) != Some(*id)
@@ -279,11 +280,11 @@ fn replace(subject: &Subject<'_>, introduction: &str) -> Procedure {
         return Procedure::new(text, []);
     }
     if evidence.other_voters().len() < quorum(evidence.voters().len()) {
-        let plan = Plan::note(
+        let plan = RepairPlan::note(
             "The other voter has no quorum without this member, so it cannot replace it.",
         )
-        .then(subject.member().declare(Effect::Stop))
-        .then(Plan::manual(
+        .then(subject.member().declare(StepEffect::Stop))
+        .then(RepairPlan::manual(
             "If the other voter answers, save it with `ekctl snapshot save --force`. Then stop \
              both, and run `ekutl doctor DIR DIR` on their data directories.",
         ));
@@ -298,18 +299,18 @@ fn replace(subject: &Subject<'_>, introduction: &str) -> Procedure {
         check_index(subject)
     };
     let plan = rejoin(Some(subject), member, Some(subject.selector()));
-    let plan = Plan::note(introduction).then(checks).then(plan);
+    let plan = RepairPlan::note(introduction).then(checks).then(plan);
     let revision = if is_trusted { evidence.proven_revision() } else { 0 };
     subject.connection().via_peers(plan.expecting(revision))
 }
 
 /// Compares the logs, for a member whose keys cannot be read.
-fn check_index(subject: &Subject<'_>) -> Plan {
+fn check_index(subject: &ExaminedInput<'_>) -> RepairPlan {
     let evidence = &subject.evidence;
     let claimed = evidence.wal.highest_committed;
     let proven = evidence.proven_commit();
     if claimed == 0 || subject.state.runs() {
-        return Plan::empty();
+        return RepairPlan::empty();
     }
     let (index, doubt) = if claimed <= proven.max(evidence.wal.last_logged) {
         (claimed, String::new())
@@ -326,32 +327,32 @@ fn check_index(subject: &Subject<'_>) -> Plan {
          `ekutl doctor DIR DIR...` instead.{doubt}"
     );
     let show = "Show the status of the other members. Go on if a quorum of them answers.";
-    Plan::ekctl(show, [Fix::ShowStatus]).then(Plan::manual(check))
+    RepairPlan::ekctl(show, [Fix::ShowStatus]).then(RepairPlan::manual(check))
 }
 
-fn disarm() -> Plan {
+fn disarm() -> RepairPlan {
     let text = "When `ekctl doctor` reports that the members agree, clear the CORRUPT alarm.";
-    Plan::ekctl(text, [Fix::DisarmAlarms])
+    RepairPlan::ekctl(text, [Fix::DisarmAlarms])
 }
 
 /// Recommends how a removed member joins its cluster again.
-fn add_again(subject: &Subject<'_>, removal: Removal) -> Procedure {
+fn add_again(subject: &ExaminedInput<'_>, removal: Removal) -> Procedure {
     let id = subject.evidence.own_id.unwrap_or_default();
     let introduction = match removal {
-        Removal::Committed => {
-            Plan::note("The cluster no longer accepts this member's data, so it must join anew.")
-        }
-        Removal::Proposed(_) => Plan::ekctl(
+        Removal::Committed => RepairPlan::note(
+            "The cluster no longer accepts this member's data, so it must join anew.",
+        ),
+        Removal::Proposed(_) => RepairPlan::ekctl(
             format!("Ask the other members. If they still list {id:x}, skip the rest."),
             [Fix::ListMembers],
         )
-        .then(Plan::note("If they do not list it, it was removed, and must join anew.")),
+        .then(RepairPlan::note("If they do not list it, it was removed, and must join anew.")),
     };
     subject.connection().via_peers(introduction.then(rejoin(Some(subject), subject.member(), None)))
 }
 
 /// Recommends how to clear a CORRUPT alarm, which every member stores, on undamaged files.
-fn resolve_corruption(subject: &Subject<'_>) -> Vec<Procedure> {
+fn resolve_corruption(subject: &ExaminedInput<'_>) -> Vec<Procedure> {
     let evidence = &subject.evidence;
     let alarmed = evidence.alarmed(AlarmType::Corrupt);
     let names_this = evidence.own_id.is_some_and(|id| alarmed.contains(&id));
@@ -360,8 +361,10 @@ fn resolve_corruption(subject: &Subject<'_>) -> Vec<Procedure> {
         if names_this || alarmed.contains(&0) || evidence.directory.is_none() {
             return recover(subject);
         }
-        let plan =
-            Plan::ekctl("The alarm names no current voter, so clear it.", [Fix::DisarmAlarms]);
+        let plan = RepairPlan::ekctl(
+            "The alarm names no current voter, so clear it.",
+            [Fix::DisarmAlarms],
+        );
         return vec![via_voters(start_and(subject, Some(plan.then(check()))))];
     }
     let reason = if names_this {
@@ -369,11 +372,14 @@ fn resolve_corruption(subject: &Subject<'_>) -> Vec<Procedure> {
     } else {
         "The alarm does not name this member, so keep its data."
     };
-    let compare = Plan::manual(format!(
+    let compare = RepairPlan::manual(format!(
         "{reason} Start the members. If they cannot run, compare their files with `ekutl doctor \
          DIR DIR...`."
     ))
-    .then(Plan::ekctl("Follow the advice of this command, which compares them.", [Fix::Diagnose]));
+    .then(RepairPlan::ekctl(
+        "Follow the advice of this command, which compares them.",
+        [Fix::Diagnose],
+    ));
     if !names_this {
         return vec![via_voters(compare.then(disarm()).then(check()))];
     }
@@ -384,44 +390,44 @@ fn resolve_corruption(subject: &Subject<'_>) -> Vec<Procedure> {
 }
 
 /// Sends a plan that needs all voters to them.
-fn via_voters(subject: &Subject<'_>, introduction: &str, plan: Plan) -> Procedure {
+fn via_voters(subject: &ExaminedInput<'_>, introduction: &str, plan: RepairPlan) -> Procedure {
     let evidence = &subject.evidence;
     let condition = if evidence.other_voters().is_empty() || subject.state.cluster.view.is_some() {
         ""
     } else {
         " This needs every voter. If one stays down, follow `ekctl doctor` instead."
     };
-    let text = Plan::note(format!("{introduction}{condition}").trim_start());
+    let text = RepairPlan::note(format!("{introduction}{condition}").trim_start());
     subject.connection().via(&evidence.voters(), text.then(plan))
 }
 
 /// Says why this node has no plan that makes room.
-fn space_obstacle(subject: &Subject<'_>) -> Option<Procedure> {
+fn space_obstacle(subject: &ExaminedInput<'_>) -> Option<Procedure> {
     let state = &subject.state;
     let is_incomplete = state.cluster.view.is_some_and(|it| !it.all_voters_answer);
     let text = if subject.evidence.own_facts.is_learner {
         "This member is a learner. To make room, run `ekctl doctor` on a voter."
-    } else if is_incomplete || state.presence == Presence::Silent {
+    } else if is_incomplete || state.presence == MemberPresence::Silent {
         "To make room, every voter must answer. If one stays down, `ekctl doctor` prints steps \
          that leave it out."
     } else {
         return None;
     };
-    Some(subject.connection().via_member(Plan::refusal(text, "docs/guides/database-full.md")))
+    Some(subject.connection().via_member(RepairPlan::refusal(text, "docs/guides/database-full.md")))
 }
 
 fn make_room(
-    subject: &Subject<'_>,
+    subject: &ExaminedInput<'_>,
     introduction: &str,
-    mut remedy: Remedy,
+    mut remedy: SpaceRemedy,
     has_alarm: bool,
 ) -> Procedure {
     let mut member = subject.member();
     // The estimate reads the whole database, so it is made only if it can allow the repair.
     let disk = &mut member.state.disk;
     let lacks_room = disk.free.data.is_some_and(|free| free < disk.in_use);
-    if matches!(remedy, Remedy::CompactAbove(_) | Remedy::Compact) && lacks_room {
-        remedy = Remedy::Compact;
+    if matches!(remedy, SpaceRemedy::CompactAbove(_) | SpaceRemedy::Compact) && lacks_room {
+        remedy = SpaceRemedy::Compact;
         disk.in_use = subject.usage().map_or(disk.in_use, |it| it.size_after_compact_and_defrag);
     }
     let space = FreeSpace { remedy, has_alarm, member, senders: subject.snapshot_senders.clone() };
@@ -431,7 +437,7 @@ fn make_room(
 
 /// Recommends how to clear a NOSPACE alarm. The files do not record the quota.
 fn free_space(
-    subject: &Subject<'_>,
+    subject: &ExaminedInput<'_>,
     size: u64,
     free: u64,
     warnings: &mut Vec<String>,
@@ -443,12 +449,12 @@ fn free_space(
     let configured = subject.settings.text(Flag::QuotaBackendBytes).and_then(|it| it.parse().ok());
     if configured.is_some_and(|quota| fits(size.cast_signed(), quota)) {
         let text = "Make sure that every member runs with the configured quota.";
-        return vec![make_room(subject, text, Remedy::Disarm, true)];
+        return vec![make_room(subject, text, SpaceRemedy::Disarm, true)];
     }
     let mut steps = Vec::new();
     // The file was about as large as the quota when the alarm was raised.
     if fits((size - free).cast_signed(), size.cast_signed()) {
-        steps.push(make_room(subject, "", Remedy::Defragment, true));
+        steps.push(make_room(subject, "", SpaceRemedy::Defragment, true));
     }
     let bytes = (size / 2).saturating_mul(3).div_ceil(1 << 24).saturating_mul(1 << 24);
     let raise = RaiseQuota { bytes, members: subject.members(), is_running: is_running(subject) };
@@ -468,8 +474,8 @@ fn free_space(
         let text =
             "This keeps the quota. If the alarm returns, delete keys and run `ekctl doctor`.";
         let remedy = match facts.compacted {
-            Some(1..) => Remedy::CompactAbove(safe_size(quota)),
-            _ => Remedy::Compact,
+            Some(1..) => SpaceRemedy::CompactAbove(safe_size(quota)),
+            _ => SpaceRemedy::Compact,
         };
         steps.push(make_room(subject, text, remedy, true));
     }

@@ -14,17 +14,17 @@ use serde::Serialize;
 use super::comparison_advice::Planner;
 use super::diagnosis::assess;
 use super::divergence::DataComparison;
-use super::evidence::{Evidence, Removal};
+use super::evidence::{DataEvidence, Removal};
 use super::ranking::{Ranked, rank};
-use super::subject::Subject;
+use super::subject::ExaminedInput;
 use crate::base::excerpt::Url;
 use crate::base::release::EtcdVersion;
 use crate::base::text::shell::quote_path;
-use crate::deployment::Settings;
+use crate::deployment::MemberSettings;
 use crate::doctor::repair::Procedure;
-use crate::doctor::{Diagnosis, Start};
-use crate::inspect::verify::{Cause, Severity};
-use crate::recovery::{Error, Input};
+use crate::doctor::{Diagnosis, StartForecast};
+use crate::inspect::verify::{FindingCause, Severity};
+use crate::recovery::{Error, RecoveryInput};
 
 /// The result of `doctor` for several members. Its serialized form is the `-w json` output.
 #[derive(Debug, Default, Serialize)]
@@ -59,7 +59,7 @@ pub(crate) struct MemberReport {
     id: Option<String>,
     cluster_id: Option<String>,
     pub(crate) state: State,
-    start: Start,
+    start: StartForecast,
     pub(crate) causes: Vec<String>,
     pub(crate) last_term: u64,
     pub(crate) last_index: u64,
@@ -105,12 +105,13 @@ impl From<State> for &'static str {
 ///
 /// With `quorum_lost`, the advice is to rebuild the cluster instead of waiting for other members.
 pub(crate) fn compare_members(
-    inputs: &[(Input<'_>, Option<&Path>, Settings)],
+    inputs: &[(RecoveryInput<'_>, Option<&Path>, MemberSettings)],
     version: Option<EtcdVersion>,
     quorum_lost: bool,
 ) -> Result<ClusterDiagnosis, Error> {
-    let subjects =
-        inputs.iter().map(|(input, archive, settings)| Subject::read(*input, *archive, settings));
+    let subjects = inputs
+        .iter()
+        .map(|(input, archive, settings)| ExaminedInput::read(*input, *archive, settings));
     let mut subjects = subjects.collect::<Result<Vec<_>, _>>()?;
     let with_data = subjects.iter().filter(|subject| !subject.evidence.is_empty());
     let writers = with_data.filter_map(|subject| subject.evidence.wal.writer);
@@ -171,7 +172,7 @@ pub(crate) fn compare_members(
 /// Describes a member whose log has passed the point of its removal without recording it.
 ///
 /// One raft history cannot produce that. `--force-new-cluster` does, and keeps the cluster ID.
-fn find_split(subjects: &[Subject<'_>]) -> Option<String> {
+fn find_split(subjects: &[ExaminedInput<'_>]) -> Option<String> {
     let mut pairs = subjects.iter().flat_map(|a| subjects.iter().map(move |b| (a, b)));
     pairs.find_map(|(a, b)| {
         let one = &a.evidence;
@@ -190,7 +191,7 @@ fn find_split(subjects: &[Subject<'_>]) -> Option<String> {
 /// Describes the clusters of one member that share its ID, but not its name and client URLs.
 ///
 /// etcd's default flags give every such cluster the same IDs, so their logs cannot be ranked.
-fn find_twins(subjects: &[Subject<'_>]) -> Vec<String> {
+fn find_twins(subjects: &[ExaminedInput<'_>]) -> Vec<String> {
     let alone = subjects.iter().filter_map(|subject| {
         let (id, identity) = only_member(&subject.evidence)?;
         Some((id, identity, subject.path().display()))
@@ -206,8 +207,8 @@ fn find_twins(subjects: &[Subject<'_>]) -> Vec<String> {
 }
 
 /// Returns the ID of the member of a cluster of one, and its name with its client URLs.
-fn only_member(evidence: &Evidence) -> Option<(u64, String)> {
-    let Evidence { members, own_facts, wal, .. } = evidence;
+fn only_member(evidence: &DataEvidence) -> Option<(u64, String)> {
+    let DataEvidence { members, own_facts, wal, .. } = evidence;
     // A member records its client URLs at its first start.
     let urls = own_facts.client_url_list();
     if urls.is_empty() || members.len() != 1 || evidence.is_empty() {
@@ -219,10 +220,10 @@ fn only_member(evidence: &Evidence) -> Option<(u64, String)> {
 
 /// Ignores the index of a damaged member that is ahead of all intact ones, if no checksum confirms
 /// it and the member's rows are not ahead. Returns a warning for each such member.
-fn discard_unproven_indexes(subjects: &mut [Subject<'_>]) -> Vec<String> {
-    let is_damaged = |evidence: &Evidence| evidence.report.verdict() == Severity::Damaged;
+fn discard_unproven_indexes(subjects: &mut [ExaminedInput<'_>]) -> Vec<String> {
+    let is_damaged = |evidence: &DataEvidence| evidence.report.verdict() == Severity::Damaged;
     // An entry that is not yet applied adds at most one revision.
-    let final_revision = |evidence: &Evidence| {
+    let final_revision = |evidence: &DataEvidence| {
         let applied = evidence.buckets.meta().consistent_index.unwrap_or(0);
         evidence.revision().saturating_add_unsigned(evidence.wal.last_index.saturating_sub(applied))
     };
@@ -272,7 +273,7 @@ fn mark_outdated_copies(members: &mut [MemberReport]) {
 
 /// Gives every member the newest membership, and any sign that the cluster uses auth. A member that
 /// was down does not know of its own removal.
-fn share_membership(subjects: &mut [Subject<'_>]) {
+fn share_membership(subjects: &mut [ExaminedInput<'_>]) {
     let mut all: Vec<_> = subjects.iter_mut().map(|subject| &mut subject.evidence).collect();
     all.sort_by_key(|evidence| {
         (
@@ -306,7 +307,7 @@ fn share_membership(subjects: &mut [Subject<'_>]) {
 
 /// Only the WAL says whose directory it is. If one directory has none and one member has no
 /// directory, this matches them and returns a warning.
-fn identify_by_elimination(subjects: &mut [Subject<'_>]) -> Option<String> {
+fn identify_by_elimination(subjects: &mut [ExaminedInput<'_>]) -> Option<String> {
     let known: Vec<_> = subjects.iter().filter_map(|subject| subject.evidence.own_id).collect();
     let anonymous = subjects.len() - known.len();
     let subject = subjects.iter_mut().find(|subject| subject.evidence.own_id.is_none())?;
@@ -323,10 +324,11 @@ fn identify_by_elimination(subjects: &mut [Subject<'_>]) -> Option<String> {
     Some(format!("{path} records no member ID; the advice assumes {name}, the only member left"))
 }
 
-fn state_of(evidence: &Evidence, diagnosis: &Diagnosis) -> State {
+fn state_of(evidence: &DataEvidence, diagnosis: &Diagnosis) -> State {
     let verdict = evidence.report.verdict();
-    let is_unreadable = evidence.has_unread_file || evidence.has(&Cause::UnknownVersion);
-    let is_harmless = evidence.only_snap_files_damaged() && diagnosis.start == Start::Starts;
+    let is_unreadable = evidence.has_unread_file || evidence.has(&FindingCause::UnknownVersion);
+    let is_harmless =
+        evidence.only_snap_files_damaged() && diagnosis.start == StartForecast::Starts;
     if verdict == Severity::Unread && is_unreadable {
         State::Unreadable
     } else if evidence.is_empty() {
@@ -335,14 +337,17 @@ fn state_of(evidence: &Evidence, diagnosis: &Diagnosis) -> State {
         State::Damaged
     } else if evidence.removal() == Some(Removal::Committed) {
         State::Removed
-    } else if diagnosis.damaged || diagnosis.is_inconclusive || diagnosis.start != Start::Starts {
+    } else if diagnosis.damaged
+        || diagnosis.is_inconclusive
+        || diagnosis.start != StartForecast::Starts
+    {
         State::Blocked
     } else {
         State::Sound
     }
 }
 
-fn report(subject: &Subject<'_>, diagnosis: Diagnosis) -> MemberReport {
+fn report(subject: &ExaminedInput<'_>, diagnosis: Diagnosis) -> MemberReport {
     let evidence = &subject.evidence;
     let facts = evidence.report.database.as_ref();
     let state = state_of(evidence, &diagnosis);
@@ -365,7 +370,7 @@ fn report(subject: &Subject<'_>, diagnosis: Diagnosis) -> MemberReport {
 }
 
 /// Chooses the directory to keep among those of one cluster, and plans the repair around it.
-fn decide(result: &mut ClusterDiagnosis, subjects: &[Subject<'_>], quorum_lost: bool) {
+fn decide(result: &mut ClusterDiagnosis, subjects: &[ExaminedInput<'_>], quorum_lost: bool) {
     // Every subject has the newest membership by now.
     let members = subjects.iter().take(1).flat_map(|subject| &subject.evidence.members);
     let voters: Vec<_> =
@@ -376,8 +381,8 @@ fn decide(result: &mut ClusterDiagnosis, subjects: &[Subject<'_>], quorum_lost: 
     result.warnings.extend(data.gaps.iter().cloned());
 
     // That a directory is in use matters only if the advice relies on it being the newest.
-    let is_in_use = |subject: &Subject<'_>| subject.evidence.report.live;
-    let has_no_alarm = |subject: &Subject<'_>| subject.evidence.alarms().is_empty();
+    let is_in_use = |subject: &ExaminedInput<'_>| subject.evidence.report.live;
+    let has_no_alarm = |subject: &ExaminedInput<'_>| subject.evidence.alarms().is_empty();
     let needs_nothing = !quorum_lost
         && !result.has_problem()
         && subjects.iter().all(|subject| is_in_use(subject) && has_no_alarm(subject));
@@ -438,7 +443,7 @@ fn decide(result: &mut ClusterDiagnosis, subjects: &[Subject<'_>], quorum_lost: 
     result.steps = planner.plan(quorum_lost, &mut result.warnings);
 }
 
-fn choose_by_hand(subjects: &[Subject<'_>], data: &DataComparison) -> Procedure {
+fn choose_by_hand(subjects: &[ExaminedInput<'_>], data: &DataComparison) -> Procedure {
     let diffs = data.agreement.differences().map(|(pair, _)| {
         let [a, b] = pair.map(|at| quote_path(subjects[at as usize].path()));
         format!("ekutl diff {a} {b} --force")

@@ -5,20 +5,20 @@ use std::collections::BTreeSet;
 use super::advice::check_keys;
 use super::comparison::State;
 use super::evidence::Removal;
-use super::subject::Subject;
+use super::subject::ExaminedInput;
 use crate::base::excerpt::Url;
-use crate::doctor::repair::{Fix, Plan, Procedure, Repair, Replace, await_answer, check};
+use crate::doctor::repair::{Fix, Procedure, Repair, RepairPlan, Replace, await_answer, check};
 use crate::format::schema::quorum;
 use crate::pb::etcdserverpb::AlarmType;
 use crate::recovery::MAX_BASES;
 
 pub(super) struct Planner<'a> {
     /// The inputs, best first.
-    pub(super) ranked: Vec<(&'a Subject<'a>, State)>,
+    pub(super) ranked: Vec<(&'a ExaminedInput<'a>, State)>,
     /// The member that a rebuilt cluster starts from.
-    pub(super) keeper: &'a Subject<'a>,
+    pub(super) keeper: &'a ExaminedInput<'a>,
     /// The input with the newest usable log. It may be damaged.
-    pub(super) source: &'a Subject<'a>,
+    pub(super) source: &'a ExaminedInput<'a>,
     pub(super) voters: Vec<u64>,
     /// Every intact database was compared with the others.
     pub(super) is_compared: bool,
@@ -99,7 +99,7 @@ impl<'a> Planner<'a> {
     }
 
     /// Returns the best input of a member, outdated copies aside.
-    fn input_of(&self, id: u64) -> Option<(&'a Subject<'a>, State)> {
+    fn input_of(&self, id: u64) -> Option<(&'a ExaminedInput<'a>, State)> {
         let mut current = self.ranked.iter().filter(|(_, state)| *state != State::Outdated);
         current.find(|(subject, _)| subject.evidence.own_id == Some(id)).copied()
     }
@@ -153,7 +153,7 @@ impl<'a> Planner<'a> {
         };
         let mut seen = BTreeSet::new();
         let mut faulty = Vec::new();
-        let mut checks = Plan::empty();
+        let mut checks = RepairPlan::empty();
         for &(subject, state) in &self.ranked {
             let path = subject.path().display();
             if state == State::Outdated {
@@ -183,10 +183,10 @@ impl<'a> Planner<'a> {
         let is_active = |alarm| !evidence.alarmed(alarm).is_empty();
         if is_active(AlarmType::Corrupt) && absent.is_empty() && self.is_compared {
             let text = "The remaining voters agree, so clear the CORRUPT alarm.";
-            replace.between.push(Plan::ekctl(text, [Fix::DisarmAlarms]));
+            replace.between.push(RepairPlan::ekctl(text, [Fix::DisarmAlarms]));
         } else if is_active(AlarmType::Corrupt) || is_active(AlarmType::Nospace) {
             let text = "An alarm is active. Follow the advice of this command to clear it.";
-            replace.between.push(Plan::ekctl(text, [Fix::Diagnose]));
+            replace.between.push(RepairPlan::ekctl(text, [Fix::Diagnose]));
         }
         for subject in faulty {
             let is_listed = subject.evidence.removal() != Some(Removal::Committed);
@@ -200,9 +200,9 @@ impl<'a> Planner<'a> {
                 replace.add.push(subject.member());
             }
         }
-        let start = Plan::manual(description).then(await_answer());
+        let start = RepairPlan::manual(description).then(await_answer());
         let plan = if replace.add.is_empty() {
-            replace.between.into_iter().fold(start, Plan::then).then(check())
+            replace.between.into_iter().fold(start, RepairPlan::then).then(check())
         } else {
             start.then(checks).then(Repair::Replace(replace).plan())
         };
@@ -213,9 +213,10 @@ impl<'a> Planner<'a> {
     fn rebuild(&self, introduction: &str) -> Procedure {
         let keeper = self.keeper;
         let evidence = &self.keeper.evidence;
-        let is_source = |subject: &Subject<'_>| std::ptr::eq(subject, self.source);
-        let is_whole =
-            |(subject, state): &(&Subject<'_>, State)| is_source(subject) && *state == State::Sound;
+        let is_source = |subject: &ExaminedInput<'_>| std::ptr::eq(subject, self.source);
+        let is_whole = |(subject, state): &(&ExaminedInput<'_>, State)| {
+            is_source(subject) && *state == State::Sound
+        };
         // Any other directory may have the only copy of what the source has lost.
         let useful = self.ranked.iter().filter(|(subject, state)| {
             let evidence = &subject.evidence;

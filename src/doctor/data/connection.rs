@@ -2,21 +2,24 @@
 
 use std::cell::OnceCell;
 
-use super::evidence::Evidence;
-use super::subject::Subject;
+use super::evidence::DataEvidence;
+use super::subject::ExaminedInput;
 use crate::base::container::Workload;
 use crate::base::excerpt::Url;
 use crate::base::text::shell::quote;
 use crate::client::Endpoint;
 use crate::deployment::server_config::Flag;
-use crate::deployment::{Settings, local_endpoint, tls_flags};
-use crate::doctor::repair::{Fix, Identity, Member, MemberState, Plan, Presence, Procedure, Route};
+use crate::deployment::{MemberSettings, local_endpoint, tls_flags};
+use crate::doctor::repair::{
+    CommandRoute, Fix, MemberIdentity, MemberPresence, MemberState, Procedure, RepairMember,
+    RepairPlan,
+};
 use crate::inspect::MemberFacts;
 
 #[derive(Clone, Copy)]
-pub(crate) struct Connection<'a> {
-    settings: &'a Settings,
-    subject: Option<&'a Subject<'a>>,
+pub(crate) struct DataConnection<'a> {
+    settings: &'a MemberSettings,
+    subject: Option<&'a ExaminedInput<'a>>,
     state: &'a MemberState,
     /// The addresses in the settings lead to the examined member from this machine.
     is_local: bool,
@@ -31,41 +34,41 @@ enum Target {
     Unknown(&'static str, &'static str),
 }
 
-impl<'a> Connection<'a> {
+impl<'a> DataConnection<'a> {
     pub(crate) fn new(
-        settings: &'a Settings,
-        subject: Option<&'a Subject<'a>>,
+        settings: &'a MemberSettings,
+        subject: Option<&'a ExaminedInput<'a>>,
         state: &'a MemberState,
     ) -> Self {
         let is_local = match subject.map(|it| it.state.presence) {
-            Some(Presence::Displaced) => false,
-            Some(Presence::Answers) => true,
+            Some(MemberPresence::Displaced) => false,
+            Some(MemberPresence::Answers) => true,
             _ => {
                 !settings.files.is_empty()
                     && !settings.is_wrapped
                     && !settings.is_remote
-                    && subject.is_none_or(Subject::is_configured)
+                    && subject.is_none_or(ExaminedInput::is_configured)
             }
         };
         Self { settings, subject, state, is_local }
     }
 
-    fn evidence(self) -> Option<&'a Evidence> {
+    fn evidence(self) -> Option<&'a DataEvidence> {
         self.subject.map(|subject| &subject.evidence)
     }
 
     /// Returns the `ekctl doctor` command for the member, with any note about its flags.
     pub(crate) fn cluster_doctor(self) -> Procedure {
-        self.via_member(Plan::ekctl("", [Fix::Diagnose]))
+        self.via_member(RepairPlan::ekctl("", [Fix::Diagnose]))
     }
 
     /// Sends the commands to the other voters, if they can serve while `member` restarts.
-    pub(crate) fn around_restart(self, member: &Member, plan: Plan) -> Procedure {
+    pub(crate) fn around_restart(self, member: &RepairMember, plan: RepairPlan) -> Procedure {
         if member.is_always_needed() { self.via_member(plan) } else { self.via_peers(plan) }
     }
 
     /// Sends the commands to the examined member.
-    pub(crate) fn via_member(self, plan: Plan) -> Procedure {
+    pub(crate) fn via_member(self, plan: RepairPlan) -> Procedure {
         // A repair of the settings can change the listener, so mere checks do not use it.
         let target = if plan.only_reports() { self.own_target() } else { self.direct_target() };
         self.complete(self.with_revision(plan), target)
@@ -125,8 +128,8 @@ impl<'a> Connection<'a> {
     }
 
     /// Sends the commands to the other voters.
-    pub(crate) fn via_peers(self, plan: Plan) -> Procedure {
-        let own = Identity::stored(&self.settings.member_facts());
+    pub(crate) fn via_peers(self, plan: RepairPlan) -> Procedure {
+        let own = MemberIdentity::stored(&self.settings.member_facts());
         let peers =
             self.evidence().map(|it| it.voters_except(it.listed_id(&own))).unwrap_or_default();
         let target = match (self.settings.peers.first(), &self.settings.workload) {
@@ -140,7 +143,7 @@ impl<'a> Connection<'a> {
     }
 
     /// Sends the commands to these members of the examined member's cluster.
-    pub(crate) fn via(self, members: &[&MemberFacts], plan: Plan) -> Procedure {
+    pub(crate) fn via(self, members: &[&MemberFacts], plan: RepairPlan) -> Procedure {
         match self.settings.workload {
             Some(_) => self.via_member(plan),
             None if self.is_local && self.evidence().is_some_and(|it| it.members.len() == 1) => {
@@ -158,8 +161,8 @@ impl<'a> Connection<'a> {
     }
 
     /// The cluster of a member that keeps its data must have that member's revision.
-    fn with_revision(self, plan: Plan) -> Plan {
-        plan.expecting(self.evidence().map_or(0, Evidence::proven_revision))
+    fn with_revision(self, plan: RepairPlan) -> RepairPlan {
+        plan.expecting(self.evidence().map_or(0, DataEvidence::proven_revision))
     }
 
     fn urls(self, members: &[&MemberFacts]) -> Vec<Url> {
@@ -174,7 +177,7 @@ impl<'a> Connection<'a> {
             .collect()
     }
 
-    fn complete(self, plan: Plan, target: Target) -> Procedure {
+    fn complete(self, plan: RepairPlan, target: Target) -> Procedure {
         let usual = OnceCell::new();
         plan.finish(&|fix, via| {
             let target = self.target_for(via, &target);
@@ -200,11 +203,12 @@ impl<'a> Connection<'a> {
         }
     }
 
-    fn route(self, fix: &Fix, target: Target) -> Route {
+    fn route(self, fix: &Fix, target: Target) -> CommandRoute {
         let (credentials, note) = self.credentials(&target);
-        let mut route = Route { credentials, notes: Vec::from_iter(note), ..Route::default() };
-        let is_unseen = self.evidence().is_none_or(Evidence::is_empty)
-            && self.state.presence != Presence::Answers;
+        let mut route =
+            CommandRoute { credentials, notes: Vec::from_iter(note), ..CommandRoute::default() };
+        let is_unseen = self.evidence().is_none_or(DataEvidence::is_empty)
+            && self.state.presence != MemberPresence::Answers;
         if is_unseen
             && !self.needs_login()
             && matches!(fix, Fix::Remove { .. } | Fix::Promote { .. })

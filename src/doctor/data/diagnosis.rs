@@ -4,27 +4,27 @@ use std::path::Path;
 
 use super::causes::Causes;
 use super::risk::risk;
-use super::subject::Subject;
+use super::subject::ExaminedInput;
 use super::{advice, misplaced, rebuild, warnings};
 use crate::base::causes::CauseId;
 use crate::base::release::EtcdVersion;
-use crate::deployment::Settings;
-use crate::doctor::{Diagnosis, Finding, Start};
-use crate::inspect::verify::{Cause, Severity};
+use crate::deployment::MemberSettings;
+use crate::doctor::{Diagnosis, DoctorFinding, StartForecast};
+use crate::inspect::verify::{FindingCause, Severity};
 use crate::pb::etcdserverpb::AlarmType;
-use crate::recovery::{Error, Input};
+use crate::recovery::{Error, RecoveryInput};
 
 /// Diagnoses `input` for one etcd version, by default the version that wrote it.
 ///
 /// If `input` is a temporary copy, `archive` is the path that the user gave. `settings` only adapt
 /// the advice, and are not checked.
 pub(crate) fn diagnose(
-    input: Input<'_>,
+    input: RecoveryInput<'_>,
     version: Option<EtcdVersion>,
     archive: Option<&Path>,
-    settings: &Settings,
+    settings: &MemberSettings,
 ) -> Result<Diagnosis, Error> {
-    let subject = Subject::read(input, archive, settings)?;
+    let subject = ExaminedInput::read(input, archive, settings)?;
     let mut diagnosis = assess(&subject, version);
     diagnosis.warnings.extend(warnings::conditions(&subject));
     if misplaced::is_unused(&subject.evidence) {
@@ -33,13 +33,13 @@ pub(crate) fn diagnose(
     Ok(diagnosis)
 }
 
-pub(crate) fn assess(subject: &Subject<'_>, requested: Option<EtcdVersion>) -> Diagnosis {
-    let Subject { evidence, input, .. } = subject;
+pub(crate) fn assess(subject: &ExaminedInput<'_>, requested: Option<EtcdVersion>) -> Diagnosis {
+    let ExaminedInput { evidence, input, .. } = subject;
     if evidence.is_empty() {
         let cause =
             "the directory has no keys: the member has not joined its cluster, or it lost its data";
         return Diagnosis {
-            causes: vec![Finding::fault(CauseId::LostEntries, Start::Unknown, cause)],
+            causes: vec![DoctorFinding::fault(CauseId::LostEntries, StartForecast::Unknown, cause)],
             steps: advice::fill_empty(subject),
             has_fault: true,
             ..Diagnosis::without_data(input.path, requested)
@@ -66,7 +66,7 @@ pub(crate) fn assess(subject: &Subject<'_>, requested: Option<EtcdVersion>) -> D
         size_bytes,
         free_bytes,
         alarms: evidence.alarms().iter().map(AlarmType::as_str_name).collect(),
-        upgrade_blockers: if damaged || evidence.has(&Cause::UnknownVersion) {
+        upgrade_blockers: if damaged || evidence.has(&FindingCause::UnknownVersion) {
             Vec::new()
         } else {
             warnings::upgrade_blockers(evidence, version)

@@ -2,12 +2,12 @@
 
 use std::collections::BTreeSet;
 
-use super::subject::Subject;
+use super::subject::ExaminedInput;
 use crate::doctor::agreement::{Agreement, Progress, Relation};
-use crate::inspect::analysis::{Divergence, Rows, Side, divergence};
+use crate::inspect::analysis::{Divergence, Side, StoredRevisions, divergence};
 use crate::inspect::verify::Severity;
 use crate::inspect::{HistoryError, applied, with_steady_database};
-use crate::keys::analysis::Selector;
+use crate::keys::analysis::KeySelector;
 
 /// How the databases relate. Members are identified by their position among the inputs.
 #[derive(Default)]
@@ -24,7 +24,7 @@ impl DataComparison {
     /// Compares each pair of intact databases, and marks the wrong ones where the files prove that.
     ///
     /// `voters` has the IDs of the cluster's voters.
-    pub(super) fn of(subjects: &[Subject<'_>], voters: &[u64]) -> Self {
+    pub(super) fn of(subjects: &[ExaminedInput<'_>], voters: &[u64]) -> Self {
         let mut this = Self::default();
         let inputs = (0_u64..).zip(subjects);
         let intact: Vec<_> = inputs.filter(|(_, subject)| is_comparable(subject)).collect();
@@ -55,7 +55,7 @@ impl DataComparison {
     }
 
     /// Settles each remaining difference between a damaged member and an undamaged one.
-    fn blame_damaged_sides(&mut self, subjects: &[Subject<'_>]) {
+    fn blame_damaged_sides(&mut self, subjects: &[ExaminedInput<'_>]) {
         let is_damaged =
             |at: u64| subjects[at as usize].evidence.report.verdict() == Severity::Damaged;
         for ([one, other], _) in self.agreement.differences() {
@@ -67,7 +67,7 @@ impl DataComparison {
     }
 
     /// Compares two inputs, each with its position.
-    fn compare(&mut self, (i, a): (u64, &Subject<'_>), (j, b): (u64, &Subject<'_>)) {
+    fn compare(&mut self, (i, a): (u64, &ExaminedInput<'_>), (j, b): (u64, &ExaminedInput<'_>)) {
         let [one, other] = [a, b].map(|subject| subject.path().display());
         let mut gap =
             |why: &str| self.gaps.push(format!("cannot compare {one} with {other}: {why}"));
@@ -107,27 +107,30 @@ impl DataComparison {
 }
 
 /// Returns whether a member has data, and all its rows are readable.
-fn is_comparable(subject: &Subject<'_>) -> bool {
+fn is_comparable(subject: &ExaminedInput<'_>) -> bool {
     let database = subject.evidence.report.database.as_ref();
     database.is_some_and(|facts| facts.exact) && !subject.evidence.is_empty()
 }
 
 /// Returns the position of the input that speaks for a member: a comparable one, and then the newest.
-fn best_copy(subjects: &[Subject<'_>], id: u64) -> Option<u64> {
+fn best_copy(subjects: &[ExaminedInput<'_>], id: u64) -> Option<u64> {
     let copies = (0_u64..).zip(subjects).filter(|(_, copy)| copy.evidence.own_id == Some(id));
     let (position, _) =
         copies.max_by_key(|(_, copy)| (is_comparable(copy), copy.evidence.wal.committed))?;
     Some(position)
 }
 
-fn read(a: &Subject<'_>, b: &Subject<'_>) -> Result<(Divergence, [Progress; 2]), HistoryError> {
+fn read(
+    a: &ExaminedInput<'_>,
+    b: &ExaminedInput<'_>,
+) -> Result<(Divergence, [Progress; 2]), HistoryError> {
     with_steady_database(a.input.path, a.input.opening, |a| {
         with_steady_database(b.input.path, b.input.opening, |b| {
-            let one = Rows::open(a)?;
-            let other = Rows::open(b)?;
+            let one = StoredRevisions::open(a)?;
+            let other = StoredRevisions::open(b)?;
             let progress = [(applied(a), one.revision()), (applied(b), other.revision())];
             let sides = [&one, &other].map(|rows| Side { rows, revision: rows.revision() });
-            let found = divergence(sides, &Selector::all())?;
+            let found = divergence(sides, &KeySelector::all())?;
             Ok((found, progress.map(|(index, revision)| Progress { index, revision })))
         })
     })

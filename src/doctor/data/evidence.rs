@@ -3,21 +3,23 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::wal_content::WalContent;
-use crate::base::excerpt::{Excerpt, Origin};
-use crate::base::release::{EtcdVersion, Support, Version};
-use crate::doctor::repair::Identity;
+use crate::base::excerpt::{Excerpt, TextOrigin};
+use crate::base::release::{EtcdVersion, Version, VersionSupport};
+use crate::doctor::repair::MemberIdentity;
 use crate::format::bolt::Metas;
 use crate::format::bolt::check::Problem;
 use crate::format::data_dir::DataDir;
 use crate::format::schema::{Bucket, Row};
 use crate::inspect::restored::stored_members;
-use crate::inspect::verify::{Cause, Examination, Finding, Report, Severity, StartFiles};
+use crate::inspect::verify::{Examination, Finding, FindingCause, Report, Severity, StartFiles};
 use crate::inspect::{self, MemberFacts, MembersReport, Membership};
 use crate::pb::etcdserverpb::AlarmType;
 use crate::pb::etcdserverpb::alarm_request::AlarmAction;
-use crate::recovery::{Buckets, Depth, Error, Input, assess, infer_auth_flag, read_buckets};
+use crate::recovery::{
+    Buckets, Depth, Error, RecoveryInput, assess, infer_auth_flag, read_buckets,
+};
 
-pub(crate) struct Evidence {
+pub(crate) struct DataEvidence {
     pub(crate) report: Report,
     pub(crate) has_unread_file: bool,
     pub(crate) directory: Option<DataDir>,
@@ -45,8 +47,8 @@ pub(crate) enum Removal {
     Committed,
 }
 
-impl Evidence {
-    pub(crate) fn gather(input: Input<'_>, depth: Depth) -> Result<Self, Error> {
+impl DataEvidence {
+    pub(crate) fn gather(input: RecoveryInput<'_>, depth: Depth) -> Result<Self, Error> {
         let directory = input.directory()?;
         let Examination { report, start_files, .. } = assess(input, None, depth)?;
         let has_unread_file = report.unread_files() > 0;
@@ -103,13 +105,16 @@ impl Evidence {
         self.identify_owner(&sources);
         // A start without the old WAL writes a new one, under another ID than the database has.
         if let Ok(database) = &report.database
-            && self.has(&Cause::OtherCluster)
+            && self.has(&FindingCause::OtherCluster)
             && self.report.verdict() == Severity::Damaged
         {
             self.take_former_id(&database.members);
         }
-        self.disagreements =
-            report.disagreements.iter().map(|text| Excerpt::new(text, Origin::Setting)).collect();
+        self.disagreements = report
+            .disagreements
+            .iter()
+            .map(|text| Excerpt::new(text, TextOrigin::Setting))
+            .collect();
     }
 
     fn apply_later_changes(&mut self, database: &Membership) {
@@ -168,13 +173,14 @@ impl Evidence {
         self.findings().filter(|finding| finding.severity == Severity::Damaged)
     }
 
-    pub(crate) fn has(&self, cause: &Cause) -> bool {
+    pub(crate) fn has(&self, cause: &FindingCause) -> bool {
         self.report.has(cause)
     }
 
     /// Returns whether a server runs on the data, and has its WAL in a directory that was not given.
     pub(crate) fn has_unseen_wal(&self) -> bool {
-        self.findings().any(|it| it.severity == Severity::Unread && it.cause == Cause::WalMissing)
+        self.findings()
+            .any(|it| it.severity == Severity::Unread && it.cause == FindingCause::WalMissing)
     }
 
     /// Returns whether this is the directory of a member that never joined, or that was wiped.
@@ -182,13 +188,13 @@ impl Evidence {
         // Each founder of a cluster logs one entry per member before it contacts the others.
         let founders = if self.members.len() > 1 { self.members.len() as u64 } else { 0 };
         // Any other damage could hide data.
-        let is_absence = |cause: &Cause| {
+        let is_absence = |cause: &FindingCause| {
             matches!(
                 cause,
-                Cause::WalMissing
-                    | Cause::DatabaseMissing
-                    | Cause::MissingBucket(_)
-                    | Cause::Structure(Problem::Empty)
+                FindingCause::WalMissing
+                    | FindingCause::DatabaseMissing
+                    | FindingCause::MissingBucket(_)
+                    | FindingCause::Structure(Problem::Empty)
             )
         };
         self.directory.is_some()
@@ -205,7 +211,7 @@ impl Evidence {
         let storage = self.buckets.meta().storage_version.and_then(Result::ok);
         let versions = storage.into_iter().chain(self.buckets.cluster_version());
         versions
-            .filter(|one| one.support() == Support::Unknown)
+            .filter(|one| one.support() == VersionSupport::Unknown)
             .map(|one| EtcdVersion::new(one.major, one.minor))
             .max()
     }
@@ -219,7 +225,9 @@ impl Evidence {
     /// Returns whether there is damage, and all of it is in `.snap` files.
     pub(crate) fn only_snap_files_damaged(&self) -> bool {
         self.damage().next().is_some()
-            && self.damage().all(|it| matches!(it.cause, Cause::SnapFile | Cause::SnapStore(_)))
+            && self
+                .damage()
+                .all(|it| matches!(it.cause, FindingCause::SnapFile | FindingCause::SnapStore(_)))
     }
 
     /// Returns the highest index that a checksummed file shows to be committed.
@@ -239,7 +247,7 @@ impl Evidence {
 
     /// Returns a revision that the data has certainly reached. A damaged page can name any revision.
     pub(crate) fn proven_revision(&self) -> i64 {
-        let is_sound = self.has_all_rows() && !self.has(&Cause::OtherCluster);
+        let is_sound = self.has_all_rows() && !self.has(&FindingCause::OtherCluster);
         let logged = if self.wal.is_full_history { self.wal.certain_writes + 1 } else { 1 };
         logged.max(if is_sound { self.revision() } else { 1 })
     }
@@ -247,15 +255,15 @@ impl Evidence {
     /// Returns whether every row of the database was readable, as far as any check shows.
     pub(crate) fn has_all_rows(&self) -> bool {
         self.report.database.as_ref().is_some_and(|facts| facts.exact)
-            && !self.has(&Cause::StaleRoot)
+            && !self.has(&FindingCause::StaleRoot)
     }
 
     /// Returns whether the database is gone. A failed start then creates an empty one.
     pub(crate) fn has_lost_database(&self) -> bool {
         let has_no_rows = self.report.database.as_ref().is_none_or(|it| it.revisions == 0);
         self.damage().any(|it| match it.cause {
-            Cause::DatabaseMissing | Cause::Structure(Problem::Empty) => true,
-            Cause::IndexBelowSnapshot => has_no_rows,
+            FindingCause::DatabaseMissing | FindingCause::Structure(Problem::Empty) => true,
+            FindingCause::IndexBelowSnapshot => has_no_rows,
             _ => false,
         })
     }
@@ -299,7 +307,7 @@ impl Evidence {
     ///
     /// The two differ if the WAL is lost, or if it is a copy of another member's. A name alone
     /// proves nothing, because people copy the settings of a peer.
-    pub(super) fn listed_id(&self, identity: &Identity) -> Option<u64> {
+    pub(super) fn listed_id(&self, identity: &MemberIdentity) -> Option<u64> {
         let found = self.members.iter().find(|(_, member)| {
             member.name.as_ref() == Some(&identity.name)
                 && member.peer_url_list().iter().any(|url| url.is_among(&identity.peer_urls))

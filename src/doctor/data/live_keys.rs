@@ -1,6 +1,6 @@
 //! Recognizes a quota that no compaction can free, and names the keys that fill it.
 
-use crate::base::excerpt::{Excerpt, Origin};
+use crate::base::excerpt::{Excerpt, TextOrigin};
 use crate::base::text::size::humanize;
 use crate::inspect::analysis::Top;
 use crate::ops::space::fits;
@@ -16,7 +16,7 @@ pub(super) fn describe_live_keys(top: &Top) -> Option<String> {
     let place = if prefix.is_empty() {
         "without a prefix".to_owned()
     } else {
-        format!("under {}", Excerpt::new(&String::from_utf8_lossy(prefix), Origin::Known))
+        format!("under {}", Excerpt::new(&String::from_utf8_lossy(prefix), TextOrigin::Known))
     };
     Some(format!(
         "live keys fill the quota, so a compaction leaves {} of {}; the keys {place} take {}",

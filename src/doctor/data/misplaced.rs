@@ -2,19 +2,19 @@
 
 use std::path::Path;
 
-use super::evidence::Evidence;
-use super::subject::Subject;
+use super::evidence::DataEvidence;
+use super::subject::ExaminedInput;
 use crate::base::causes::CauseId;
 use crate::doctor::repair::Procedure;
-use crate::doctor::{Diagnosis, Finding, Start};
+use crate::doctor::{Diagnosis, DoctorFinding, StartForecast};
 use crate::format::data_dir::{self, layout};
-use crate::recovery::{Input, Log};
+use crate::recovery::{RecoveryInput, WalIndex};
 
 /// Reports a separate WAL that is left from before a restore.
 ///
 /// Such a WAL can have the same IDs and the same first entries, and `verify` then accepts it. Only
 /// the unused WAL of the restore shows that its writes belong to the old database.
-pub(super) fn check_wal(subject: &Subject<'_>, diagnosis: &mut Diagnosis) {
+pub(super) fn check_wal(subject: &ExaminedInput<'_>, diagnosis: &mut Diagnosis) {
     let (Some(old), Some(directory)) = (subject.input.wal_dir, &subject.evidence.directory) else {
         return;
     };
@@ -28,7 +28,9 @@ pub(super) fn check_wal(subject: &Subject<'_>, diagnosis: &mut Diagnosis) {
         "the database was restored without --wal-dir, so its WAL is in {unused}; etcd would use \
          the old WAL in {old}, and replaying that undoes the restore"
     );
-    diagnosis.causes.insert(0, Finding::fault(CauseId::WrongWalDir, Start::Starts, text));
+    diagnosis
+        .causes
+        .insert(0, DoctorFinding::fault(CauseId::WrongWalDir, StartForecast::Starts, text));
     diagnosis.has_fault = true;
     // The upgrade checks have read the old WAL, so their results do not apply to this database.
     diagnosis.upgrade_blockers.clear();
@@ -44,7 +46,7 @@ pub(super) fn check_wal(subject: &Subject<'_>, diagnosis: &mut Diagnosis) {
     ];
 }
 
-fn is_restored_beside_old_wal(subject: &Subject<'_>) -> bool {
+fn is_restored_beside_old_wal(subject: &ExaminedInput<'_>) -> bool {
     let evidence = &subject.evidence;
     let Some(applied) = evidence.buckets.meta().consistent_index else { return false };
     if evidence.wal.last_write <= applied {
@@ -52,15 +54,15 @@ fn is_restored_beside_old_wal(subject: &Subject<'_>) -> bool {
     }
     // A restore ends its WAL with a snapshot at the database's index. The first election raises
     // the term, so a stale copy of a WAL that was in use never looks like that.
-    let is_from_restore = |log: Log| {
+    let is_from_restore = |log: WalIndex| {
         log.summary.term == 1 && log.snapshot_index() == applied && log.last_index() == applied
     };
-    let usual = Input { wal_dir: None, ..subject.input };
+    let usual = RecoveryInput { wal_dir: None, ..subject.input };
     usual.open(|_, log| Ok(log.is_some_and(is_from_restore))).unwrap_or(false)
 }
 
 /// Returns whether the files show that no key was ever written. Damaged ones can have had keys.
-pub(in crate::doctor) fn is_unused(evidence: &Evidence) -> bool {
+pub(in crate::doctor) fn is_unused(evidence: &DataEvidence) -> bool {
     let database = evidence.report.database.as_ref();
     let has_no_rows = database.is_some_and(|facts| facts.exact && facts.revisions == 0);
     evidence.is_empty()

@@ -4,30 +4,30 @@ use std::fs;
 use std::os::unix::fs::MetadataExt as _;
 use std::path::{Path, PathBuf};
 
-use super::evidence::Evidence;
+use super::evidence::DataEvidence;
 use crate::base::os::procfs;
-use crate::doctor::repair::{Disk, FreeBytes, MemberState, Presence};
+use crate::doctor::repair::{Disk, FreeBytes, MemberPresence, MemberState};
 use crate::format::data_dir::layout;
 
 /// `data` is the data directory, if it is on this machine.
-pub(crate) fn observe(data: Option<&Path>, evidence: Option<&Evidence>) -> MemberState {
+pub(crate) fn observe(data: Option<&Path>, evidence: Option<&DataEvidence>) -> MemberState {
     let is_locked = evidence.is_some_and(|it| it.report.live);
     let open_file = if is_locked { None } else { data.and_then(find_deleted_database) };
     let is_held = open_file.is_some();
     let is_missing =
         data.is_some_and(|it| matches!(it.join(layout::DATABASE).try_exists(), Ok(false)));
     let presence = if is_locked || is_held {
-        Presence::Runs
+        MemberPresence::Runs
     } else if is_missing {
         // `/proc` does not show the processes of other users or PID namespaces.
-        Presence::Unknown
+        MemberPresence::Unknown
     } else {
-        Presence::Down
+        MemberPresence::Down
     };
     let file = open_file.clone().or(data.map(|it| it.join(layout::DATABASE)));
     let length = file.and_then(|it| it.metadata().ok()).map_or(0, |it| it.len());
     let (size, unused) =
-        evidence.map(Evidence::sizes).filter(|(size, _)| *size > 0).unwrap_or((length, 0));
+        evidence.map(DataEvidence::sizes).filter(|(size, _)| *size > 0).unwrap_or((length, 0));
     MemberState {
         presence,
         disk: Disk { size, in_use: size - unused, free: FreeBytes::measure(data) },

@@ -3,10 +3,10 @@
 use std::cmp::Reverse;
 
 use super::comparison::{MemberReport, State};
-use super::subject::Subject;
+use super::subject::ExaminedInput;
 
 pub(super) struct Ranked<'s, 'i> {
-    pub(super) subject: &'s Subject<'i>,
+    pub(super) subject: &'s ExaminedInput<'i>,
     pub(super) report: MemberReport,
     pub(super) log: Completeness,
 }
@@ -23,7 +23,7 @@ pub(super) struct Completeness {
 
 /// Returns the members in order. `reports` has one entry for each of the `subjects`.
 pub(super) fn rank<'s, 'i>(
-    subjects: &'s [Subject<'i>],
+    subjects: &'s [ExaminedInput<'i>],
     reports: &[MemberReport],
 ) -> Vec<Ranked<'s, 'i>> {
     let committed = reports.iter().map(|report| report.committed).max().unwrap_or(0);

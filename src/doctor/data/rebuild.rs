@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
-use super::subject::Subject;
+use super::subject::ExaminedInput;
 use crate::base::disk::numbered_paths;
 use crate::format::data_dir::layout;
 use crate::inspect::restored::stored_members;
@@ -12,7 +12,7 @@ use crate::inspect::{self, MemberFacts};
 type Members = BTreeMap<u64, MemberFacts>;
 
 /// Compares the members with those in the files that a restore has set aside.
-pub(super) fn warning(subject: &Subject<'_>) -> Option<String> {
+pub(super) fn warning(subject: &ExaminedInput<'_>) -> Option<String> {
     let evidence = &subject.evidence;
     // A cluster that has lost members by a removal is meant to be smaller.
     if evidence.members.is_empty() || !evidence.removed.is_empty() {

@@ -1,11 +1,11 @@
 //! Says which data the damage may have destroyed.
 
-use super::evidence::Evidence;
+use super::evidence::DataEvidence;
 use crate::format::bolt::check::Problem;
-use crate::inspect::verify::{Cause, Severity};
+use crate::inspect::verify::{FindingCause, Severity};
 use crate::recovery::v2_keys;
 
-pub(super) fn risk(evidence: &Evidence) -> String {
+pub(super) fn risk(evidence: &DataEvidence) -> String {
     let needs_salvage =
         evidence.report.verdict() == Severity::Damaged && !evidence.only_snap_files_damaged();
     let loses_v2_keys = needs_salvage && evidence.wal.v2_keys > 0;
@@ -27,13 +27,13 @@ pub(super) fn risk(evidence: &Evidence) -> String {
     }
 }
 
-fn risk_of_damage(evidence: &Evidence, loses_v2_keys: bool) -> String {
-    let has = |cause: Cause| evidence.damage().any(|finding| finding.cause == cause);
+fn risk_of_damage(evidence: &DataEvidence, loses_v2_keys: bool) -> String {
+    let has = |cause: FindingCause| evidence.damage().any(|finding| finding.cause == cause);
     let database_is_damaged = evidence.damage().any(|finding| affects_rows(&finding.cause));
     let wal = &evidence.wal;
     let text: &str = if evidence.only_snap_files_damaged() {
         "None. A .snap file holds no v3 keys."
-    } else if has(Cause::OtherCluster) {
+    } else if has(FindingCause::OtherCluster) {
         "All keys: either the database or the WAL does not belong to this member."
     } else if wal.is_full_history
         && let Some(problem) = &wal.end_problem
@@ -45,7 +45,7 @@ fn risk_of_damage(evidence: &Evidence, loses_v2_keys: bool) -> String {
              rebuild the database from it.",
             if loses_v2_keys { "no v3 keys" } else { "none" }
         )
-    } else if has(Cause::StaleRoot) {
+    } else if has(FindingCause::StaleRoot) {
         "Most keys. Their pages are probably still in the file, where salvage finds them. \
          Starting etcd or defragmenting destroys them."
     } else if evidence.has_lost_database() {
@@ -67,17 +67,17 @@ fn risk_of_damage(evidence: &Evidence, loses_v2_keys: bool) -> String {
 }
 
 /// Returns whether damage with this cause can have destroyed rows of the database.
-fn affects_rows(cause: &Cause) -> bool {
+fn affects_rows(cause: &FindingCause) -> bool {
     match cause {
-        Cause::Structure(Problem::Short { in_use, .. }) => !in_use.is_empty(),
-        Cause::Structure(_)
-        | Cause::DatabaseMissing
-        | Cause::StaleRoot
-        | Cause::ZeroedValue(_)
-        | Cause::DiffersFromWal
-        | Cause::Undecodable(_)
-        | Cause::Inconsistent(_)
-        | Cause::MissingBucket(_) => true,
+        FindingCause::Structure(Problem::Short { in_use, .. }) => !in_use.is_empty(),
+        FindingCause::Structure(_)
+        | FindingCause::DatabaseMissing
+        | FindingCause::StaleRoot
+        | FindingCause::ZeroedValue(_)
+        | FindingCause::DiffersFromWal
+        | FindingCause::Undecodable(_)
+        | FindingCause::Inconsistent(_)
+        | FindingCause::MissingBucket(_) => true,
         _ => false,
     }
 }

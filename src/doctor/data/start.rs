@@ -3,17 +3,17 @@
 //! etcd opens the database, picks a snapshot, reads the WAL from there, and then applies the
 //! entries. Damage only matters if one of these steps reads the damaged bytes.
 
-use super::evidence::Evidence;
+use super::evidence::DataEvidence;
 use super::v2;
 use crate::base::release::patches::{SKIPS_V2_METADATA, STARTS_ON_NEXT_VERSION};
 use crate::base::release::{EtcdVersion, skipped_minor};
-use crate::doctor::Start;
+use crate::doctor::StartForecast;
 use crate::doctor::repair::ZOMBIE_REPAIR;
 use crate::doctor::upgrade::{TURN_OFF_V2_API, V2_API_DANGER};
 use crate::format::bolt::check::Problem;
 use crate::format::schema::{Bucket, MAX_LEARNERS, quorum};
 use crate::format::wal::Fault;
-use crate::inspect::verify::{Cause, Finding, Severity};
+use crate::inspect::verify::{Finding, FindingCause, Severity};
 
 /// etcd 3.6 and later serve once the entry that publishes the member is past the database's index.
 /// The election and each attempt add one entry, and etcd makes three attempts within 15 seconds.
@@ -26,7 +26,7 @@ const SLOWLY_SKIPPED: u64 = 8;
 pub(super) struct Blocker {
     pub(super) reason: String,
     pub(super) remedy: String,
-    pub(super) effect: Start,
+    pub(super) effect: StartForecast,
 }
 
 /// Members that only the database lists.
@@ -39,7 +39,7 @@ pub(super) struct Zombies {
 
 /// One etcd version starting on the data.
 pub(super) struct Boot<'e> {
-    evidence: &'e Evidence,
+    evidence: &'e DataEvidence,
     minor: i64,
     patch: Option<i64>,
     /// The index of the snapshot that this version starts from.
@@ -51,7 +51,7 @@ pub(super) struct Boot<'e> {
 }
 
 impl<'e> Boot<'e> {
-    pub(super) fn new(evidence: &'e Evidence, version: EtcdVersion) -> Self {
+    pub(super) fn new(evidence: &'e DataEvidence, version: EtcdVersion) -> Self {
         let minor = version.minor();
         let patch = version.patch();
         // etcd 3.7 needs only the snapshot record in the WAL. Older versions need its `.snap` file.
@@ -72,78 +72,86 @@ impl<'e> Boot<'e> {
     }
 
     /// Returns how a finding affects this start.
-    pub(super) fn effect(&self, finding: &Finding) -> Start {
+    pub(super) fn effect(&self, finding: &Finding) -> StartForecast {
         let minor = self.minor;
         let has_peers = !self.evidence.other_voters().is_empty();
         let cause = &finding.cause;
         if finding.severity == Severity::Unread
-            && !matches!(cause, Cause::WalEnd | Cause::DiffersFromWal)
+            && !matches!(cause, FindingCause::WalEnd | FindingCause::DiffersFromWal)
         {
-            return Start::Unknown;
+            return StartForecast::Unknown;
         }
-        let is_about_members = matches!(cause, Cause::Membership(_) | Cause::MemberRemoved);
+        let is_about_members =
+            matches!(cause, FindingCause::Membership(_) | FindingCause::MemberRemoved);
         if finding.severity != Severity::Damaged && !is_about_members {
-            return Start::Starts;
+            return StartForecast::Starts;
         }
         let fails = match cause {
-            Cause::WalEnd | Cause::DiffersFromWal => false,
-            Cause::Membership(minors) => minors.contains(&minor),
-            Cause::MemberRemoved => true,
-            Cause::IndexBeyondWal(..=QUICKLY_SKIPPED) => false,
+            FindingCause::WalEnd | FindingCause::DiffersFromWal => false,
+            FindingCause::Membership(minors) => minors.contains(&minor),
+            FindingCause::MemberRemoved => true,
+            FindingCause::IndexBeyondWal(..=QUICKLY_SKIPPED) => false,
             // The peers know that this member has already been bootstrapped.
-            Cause::WalMissing if has_peers => true,
+            FindingCause::WalMissing if has_peers => true,
             // A new leader sends the missing entries. One that remembers them as stored does not.
-            Cause::IndexBeyondWal(_) if has_peers => return Start::Unknown,
-            Cause::NoHardState if has_peers && minor <= 6 => return Start::Unknown,
+            FindingCause::IndexBeyondWal(_) if has_peers => return StartForecast::Unknown,
+            FindingCause::NoHardState if has_peers && minor <= 6 => return StartForecast::Unknown,
             // These releases publish the member in the v2 store, which skips no entry.
-            Cause::IndexBeyondWal(_) | Cause::WalMissing if minor <= 5 => false,
-            Cause::IndexBeyondWal(_) | Cause::WalMissing => {
+            FindingCause::IndexBeyondWal(_) | FindingCause::WalMissing if minor <= 5 => false,
+            FindingCause::IndexBeyondWal(_) | FindingCause::WalMissing => {
                 let is_soon_over = self.skipped_entries(cause) <= SLOWLY_SKIPPED;
-                return if is_soon_over { Start::Unknown } else { Start::Hangs };
+                return if is_soon_over { StartForecast::Unknown } else { StartForecast::Hangs };
             }
-            Cause::NoHardState if minor <= 6 => return Start::Hangs,
-            Cause::UnknownVersion => return Start::Unknown,
-            Cause::ZeroedValue(_) | Cause::StaleRoot => false,
-            Cause::SnapshotHash | Cause::NoWalMetadata | Cause::ReceivedDatabase => true,
+            FindingCause::NoHardState if minor <= 6 => return StartForecast::Hangs,
+            FindingCause::UnknownVersion => return StartForecast::Unknown,
+            FindingCause::ZeroedValue(_) | FindingCause::StaleRoot => false,
+            FindingCause::SnapshotHash
+            | FindingCause::NoWalMetadata
+            | FindingCause::ReceivedDatabase => true,
             // Without a snapshot, every version rebuilds the database from the WAL.
-            Cause::DatabaseMissing => {
+            FindingCause::DatabaseMissing => {
                 (minor <= 5 && self.snapshot > 0) || self.database_is_behind()
             }
-            Cause::Structure(wrong) if minor <= 5 && depends_on_bbolt(wrong) => {
-                return Start::Unknown;
+            FindingCause::Structure(wrong) if minor <= 5 && depends_on_bbolt(wrong) => {
+                return StartForecast::Unknown;
             }
-            Cause::Structure(wrong) => self.rejects_page(wrong),
-            Cause::Undecodable(Bucket::Meta | Bucket::Auth) => false,
-            Cause::Undecodable(Bucket::Members | Bucket::MembersRemoved | Bucket::Cluster)
-            | Cause::Inconsistent(Bucket::Members)
-            | Cause::Version
-            | Cause::OtherCluster => minor >= 6,
-            Cause::Undecodable(_) => true,
+            FindingCause::Structure(wrong) => self.rejects_page(wrong),
+            FindingCause::Undecodable(Bucket::Meta | Bucket::Auth) => false,
+            FindingCause::Undecodable(
+                Bucket::Members | Bucket::MembersRemoved | Bucket::Cluster,
+            )
+            | FindingCause::Inconsistent(Bucket::Members)
+            | FindingCause::Version
+            | FindingCause::OtherCluster => minor >= 6,
+            FindingCause::Undecodable(_) => true,
             // Restore needs the buckets that a server would create.
-            Cause::MissingBucket(_) => self.evidence.directory.is_none(),
+            FindingCause::MissingBucket(_) => self.evidence.directory.is_none(),
             // etcd 3.6 applies the first membership change again, and panics.
-            Cause::IndexMissing => minor == 6,
-            Cause::IndexBelowSnapshot => self.database_is_behind(),
-            Cause::WalStartsLate => self.wal_starts_late(),
-            Cause::SnapStore(index) => minor <= 6 && *index > self.snapshot,
+            FindingCause::IndexMissing => minor == 6,
+            FindingCause::IndexBelowSnapshot => self.database_is_behind(),
+            FindingCause::WalStartsLate => self.wal_starts_late(),
+            FindingCause::SnapStore(index) => minor <= 6 && *index > self.snapshot,
             // Early patch releases exit on a length that the later ones take for a torn write.
-            Cause::Wal(fault @ Fault::Length { .. })
+            FindingCause::Wal(fault @ Fault::Length { .. })
                 if minor <= 5 && !self.rejects_record(finding, fault) =>
             {
-                return Start::Unknown;
+                return StartForecast::Unknown;
             }
-            Cause::Wal(fault) => self.rejects_record(finding, fault),
-            Cause::Inconsistent(_) | Cause::SnapFile | Cause::NoHardState | Cause::Other => false,
+            FindingCause::Wal(fault) => self.rejects_record(finding, fault),
+            FindingCause::Inconsistent(_)
+            | FindingCause::SnapFile
+            | FindingCause::NoHardState
+            | FindingCause::Other => false,
         };
-        if fails { Start::Fails } else { Start::Starts }
+        if fails { StartForecast::Fails } else { StartForecast::Starts }
     }
 
     /// Returns how many new entries etcd ignores, because its database counts them as applied.
-    fn skipped_entries(&self, cause: &Cause) -> u64 {
+    fn skipped_entries(&self, cause: &FindingCause) -> u64 {
         match cause {
-            Cause::IndexBeyondWal(entries) => *entries,
+            FindingCause::IndexBeyondWal(entries) => *entries,
             // The new WAL begins with the entry that adds the member.
-            Cause::WalMissing => self.applied().saturating_sub(1),
+            FindingCause::WalMissing => self.applied().saturating_sub(1),
             _ => 0,
         }
     }
@@ -151,7 +159,7 @@ impl<'e> Boot<'e> {
     /// Says how a server that starts despite a finding misbehaves.
     pub(super) fn consequence(&self, finding: &Finding) -> Option<String> {
         let drops_writes = self.skipped_entries(&finding.cause) > QUICKLY_SKIPPED
-            && self.effect(finding) == Start::Starts;
+            && self.effect(finding) == StartForecast::Starts;
         drops_writes
             .then(|| format!("etcd 3.{} serves reads, but its first writes time out", self.minor))
     }
@@ -214,14 +222,14 @@ impl<'e> Boot<'e> {
     }
 
     fn database_is_behind(&self) -> bool {
-        let Evidence { report, start_files, .. } = self.evidence;
+        let DataEvidence { report, start_files, .. } = self.evidence;
         let replaced =
             start_files.as_ref().is_some_and(|files| files.received.contains(&self.snapshot));
         self.applied() < self.snapshot && !replaced && !report.live
     }
 
     fn wal_starts_late(&self) -> bool {
-        let Evidence { report, start_files, .. } = self.evidence;
+        let DataEvidence { report, start_files, .. } = self.evidence;
         let by_entries = report.log.as_ref().and_then(|log| log.whole_from?.checked_sub(1));
         let by_name = start_files.as_ref().and_then(|files| Some(files.segments.first()?.index));
         by_entries.max(by_name) > Some(self.snapshot) && !report.live
@@ -267,7 +275,7 @@ impl<'e> Boot<'e> {
 
     pub(super) fn zombie_blocker(&self) -> Option<Blocker> {
         let Zombies { prevent_quorum, reason, remedy } = self.zombies()?;
-        prevent_quorum.then_some(Blocker { reason, remedy, effect: Start::Hangs })
+        prevent_quorum.then_some(Blocker { reason, remedy, effect: StartForecast::Hangs })
     }
 
     /// Objects to a version that is more than one minor version ahead of a data directory.
@@ -279,7 +287,8 @@ impl<'e> Boot<'e> {
         if evidence.is_unstarted() {
             return None;
         }
-        let effect = self.blockers().iter().map(|it| it.effect).fold(Start::Unknown, Ord::max);
+        let effect =
+            self.blockers().iter().map(|it| it.effect).fold(StartForecast::Unknown, Ord::max);
         if let Some(target) = evidence.downgrade_target()
             && skipped_minor(target.minor(), minor).is_some()
         {
@@ -312,7 +321,7 @@ impl<'e> Boot<'e> {
     ///
     /// etcd 3.5 and older ignore the versions in the database. They check only the cluster version in
     /// the `.snap` file and in the later entries, and a restore leaves none there.
-    fn newer_data(&self) -> Option<(EtcdVersion, Start)> {
+    fn newer_data(&self) -> Option<(EtcdVersion, StartForecast)> {
         let Self { evidence, minor, snapshot, newest_data, .. } = *self;
         let required = evidence.required_version().filter(|it| it.minor() > newest_data)?;
         let in_snap = evidence.start_files.as_ref().and_then(|files| files.v2_version.as_ref());
@@ -322,19 +331,19 @@ impl<'e> Boot<'e> {
         let seen = replayed.map(|it| it.minor).chain(in_snap.map(|it| it.minor)).max();
         let has_run_here = evidence.cluster_version().is_some_and(|it| it.minor <= newest_data);
         let effect = if minor >= 6 || seen > Some(newest_data) {
-            Start::Fails
+            StartForecast::Fails
         } else if evidence.is_unstarted() || has_run_here {
-            Start::Starts
+            StartForecast::Starts
         } else {
             // The outcome depends on the entries that it must apply, and on its peers.
-            Start::Unknown
+            StartForecast::Unknown
         };
         Some((required, effect))
     }
 
     /// Warns if this release starts on newer data only because it does not notice.
     pub(super) fn unsupported_data(&self) -> Option<String> {
-        let (required, Start::Starts) = self.newer_data()? else { return None };
+        let (required, StartForecast::Starts) = self.newer_data()? else { return None };
         Some(format!(
             "the data comes from etcd {required}; 3.{} does not notice that, but etcd does not \
              support going back in this way",
@@ -346,7 +355,7 @@ impl<'e> Boot<'e> {
     pub(super) fn version_blockers(&self) -> Vec<Blocker> {
         let mut blockers = Vec::new();
         if let Some((required, effect)) = self.newer_data()
-            && effect != Start::Starts
+            && effect != StartForecast::Starts
         {
             let downgrade = match required.minor() {
                 5 => "use etcd 3.4.32 or later with --next-cluster-version-compatible",
@@ -374,7 +383,7 @@ impl<'e> Boot<'e> {
                          there."
                         .to_owned(),
                 },
-                effect: Start::Fails,
+                effect: StartForecast::Fails,
             });
         }
         blockers
@@ -418,13 +427,13 @@ impl<'e> Boot<'e> {
         let mut found = Vec::new();
         if entry > snapshot {
             let reason = format!("WAL entry {entry} is a v2 request, and no snapshot follows it");
-            found.push((reason, Start::Fails));
+            found.push((reason, StartForecast::Fails));
         }
         if has_content {
-            found.push((v2::describe(&files.v2_content), Start::Fails));
+            found.push((v2::describe(&files.v2_content), StartForecast::Fails));
         }
         if self.has_v2_api && can_serve_v2 {
-            found.push((format!("the v2 API is on, so {V2_API_DANGER}"), Start::Starts));
+            found.push((format!("the v2 API is on, so {V2_API_DANGER}"), StartForecast::Starts));
         }
         let remedy = if has_content {
             v2::remedy(&files.v2_content)
@@ -454,11 +463,12 @@ impl<'e> Boot<'e> {
         let mut blockers = Vec::from_iter(self.zombie_blocker());
         blockers.extend(self.version_blockers());
         blockers.extend(self.v2_blockers());
-        let mut block =
-            |reason, remedy| blockers.push(Blocker { reason, remedy, effect: Start::Fails });
+        let mut block = |reason, remedy| {
+            blockers.push(Blocker { reason, remedy, effect: StartForecast::Fails })
+        };
         let is_cut = evidence.findings().any(|finding| {
             finding.severity == Severity::Torn
-                && matches!(finding.cause, Cause::Wal(Fault::Cut { .. }))
+                && matches!(finding.cause, FindingCause::Wal(Fault::Cut { .. }))
         });
         if is_cut && matches!((minor, patch), (5, Some(5 | 6))) {
             block(

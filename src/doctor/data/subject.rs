@@ -2,46 +2,46 @@
 
 use std::path::{Path, PathBuf};
 
-use super::connection::Connection;
-use super::evidence::Evidence;
+use super::connection::DataConnection;
+use super::evidence::DataEvidence;
 use super::process::observe;
 use crate::base::excerpt::Url;
 use crate::deployment::server_config::Flag;
-use crate::deployment::{Settings, connection_settings, service};
+use crate::deployment::{MemberSettings, connection_settings, service};
 use crate::doctor::repair::{
-    ClusterFacts, Identity, Member, MemberState, Plan, Presence, Procedure, Repair, Restore,
-    Salvage, find_site, unique_name,
+    ClusterFacts, ClusterRestore, MemberIdentity, MemberPresence, MemberState, Procedure, Repair,
+    RepairMember, RepairPlan, Salvage, find_site, unique_name,
 };
 use crate::format::data_dir::layout;
 use crate::format::wal;
 use crate::inspect::Database;
 use crate::inspect::MemberFacts;
-use crate::inspect::analysis::{Rows, Top, top};
-use crate::keys::analysis::{Grouping, NO_PROGRESS, Query, Selector};
+use crate::inspect::analysis::{StoredRevisions, Top, top};
+use crate::keys::analysis::{Grouping, KeySelector, NO_PROGRESS, UsageQuery};
 use crate::pb::etcdserverpb as pb;
-use crate::recovery::preflight::{Content, REVISION_BUMP, new_token};
-use crate::recovery::{Depth, Error, Input};
+use crate::recovery::preflight::{DataContent, REVISION_BUMP, new_token};
+use crate::recovery::{Depth, Error, RecoveryInput};
 
 /// An input and what is known about it.
-pub(crate) struct Subject<'a> {
-    pub(crate) evidence: Evidence,
-    pub(crate) input: Input<'a>,
+pub(crate) struct ExaminedInput<'a> {
+    pub(crate) evidence: DataEvidence,
+    pub(crate) input: RecoveryInput<'a>,
     /// The archive that the input was unpacked from. Its files cannot be changed in place.
     pub(crate) archive: Option<&'a Path>,
     /// The member's settings, which may be empty.
-    pub(crate) settings: &'a Settings,
+    pub(crate) settings: &'a MemberSettings,
     pub(crate) state: MemberState,
     /// The names of the members that are sending a snapshot to a client.
     pub(crate) snapshot_senders: Vec<String>,
 }
 
-impl<'a> Subject<'a> {
+impl<'a> ExaminedInput<'a> {
     pub(crate) fn read(
-        input: Input<'a>,
+        input: RecoveryInput<'a>,
         archive: Option<&'a Path>,
-        settings: &'a Settings,
+        settings: &'a MemberSettings,
     ) -> Result<Self, Error> {
-        let evidence = Evidence::gather(input, Depth::Full)?;
+        let evidence = DataEvidence::gather(input, Depth::Full)?;
         let state = observe(data_dir(&evidence, archive).as_deref(), Some(&evidence));
         Ok(Self { evidence, input, archive, settings, state, snapshot_senders: Vec::new() })
     }
@@ -56,7 +56,7 @@ impl<'a> Subject<'a> {
         self.archive.unwrap_or(self.input.path)
     }
 
-    pub(crate) fn member(&self) -> Member {
+    pub(crate) fn member(&self) -> RepairMember {
         let evidence = &self.evidence;
         let mut own = evidence.own_facts.clone();
         own.fill_in(&self.settings.member_facts());
@@ -71,15 +71,16 @@ impl<'a> Subject<'a> {
             // The disk of a copy says nothing about the member's own.
             state.disk.free.data = None;
         }
-        Member { identity, site, state }
+        RepairMember { identity, site, state }
     }
 
     /// Measures the keys by prefix, and what a compaction would leave. It reads the whole database.
     pub(super) fn usage(&self) -> Option<Top> {
         let grouping = Grouping::Prefix { depth: 2, delimiter: b'/' };
-        let query = Query { selector: Selector::all(), grouping, limit: 1 };
-        let measure =
-            |database: Database<'_>| top(&Rows::open(&database).ok()?, &query, NO_PROGRESS).ok();
+        let query = UsageQuery { selector: KeySelector::all(), grouping, limit: 1 };
+        let measure = |database: Database<'_>| {
+            top(&StoredRevisions::open(&database).ok()?, &query, NO_PROGRESS).ok()
+        };
         self.input.open(|image, _| Ok(Database::of(image).ok().and_then(measure))).ok()?
     }
 
@@ -109,7 +110,7 @@ impl<'a> Subject<'a> {
     }
 
     /// Returns every member with its name, this one first.
-    pub(crate) fn members(&self) -> Vec<(String, Member)> {
+    pub(crate) fn members(&self) -> Vec<(String, RepairMember)> {
         let evidence = &self.evidence;
         let workloads: Vec<_> = self.settings.peers.iter().cloned().map(service).collect();
         let others = evidence.members.iter().filter(|(id, _)| Some(**id) != evidence.own_id);
@@ -119,10 +120,11 @@ impl<'a> Subject<'a> {
             let member = pb::Member { name: name.clone(), peer_ur_ls, ..pb::Member::default() };
             let found = workloads.iter().find(|it| it.may_run(&member));
             let site = found.map(|it| find_site(&connection_settings(&it.workload), None, None));
-            let mut peer = Member { site: site.unwrap_or_default(), ..self.peer(*id, facts) };
+            let mut peer = RepairMember { site: site.unwrap_or_default(), ..self.peer(*id, facts) };
             if let Some(found) = found {
                 let is_running = found.workload.state().is_running;
-                peer.state.presence = if is_running { Presence::Runs } else { Presence::Down };
+                peer.state.presence =
+                    if is_running { MemberPresence::Runs } else { MemberPresence::Down };
             }
             (name, peer)
         });
@@ -132,18 +134,26 @@ impl<'a> Subject<'a> {
     }
 
     /// Returns another member, whose files are elsewhere.
-    pub(crate) fn peer(&self, id: u64, facts: &MemberFacts) -> Member {
+    pub(crate) fn peer(&self, id: u64, facts: &MemberFacts) -> RepairMember {
         let cluster = ClusterFacts { view: None, ..self.cluster() };
-        let state =
-            MemberState { presence: Presence::Unknown, id, cluster, ..MemberState::default() };
-        Member { identity: self.identity(id, facts), site: self.member().site.of_peer(), state }
+        let state = MemberState {
+            presence: MemberPresence::Unknown,
+            id,
+            cluster,
+            ..MemberState::default()
+        };
+        RepairMember {
+            identity: self.identity(id, facts),
+            site: self.member().site.of_peer(),
+            state,
+        }
     }
 
-    fn identity(&self, id: u64, member: &MemberFacts) -> Identity {
+    fn identity(&self, id: u64, member: &MemberFacts) -> MemberIdentity {
         let is_shared = self.evidence.members.iter().any(|(other_id, other)| {
             *other_id != id && other.name == member.name && other.peer_urls != member.peer_urls
         });
-        let mut identity = Identity::stored(member);
+        let mut identity = MemberIdentity::stored(member);
         if is_shared && identity.is_known() {
             identity.name = unique_name(&identity.name, id);
         }
@@ -155,16 +165,16 @@ impl<'a> Subject<'a> {
         self.evidence.own_id.map_or_else(|| self.member().identity.name, |id| format!("{id:x}"))
     }
 
-    pub(crate) fn connection(&self) -> Connection<'_> {
-        Connection::new(self.settings, Some(self), &self.state)
+    pub(crate) fn connection(&self) -> DataConnection<'_> {
+        DataConnection::new(self.settings, Some(self), &self.state)
     }
 
     /// Returns a sentence about another learner that would keep this member from joining.
-    pub(crate) fn learner_note(&self) -> Option<Plan> {
+    pub(crate) fn learner_note(&self) -> Option<RepairPlan> {
         let evidence = &self.evidence;
         let mut others = evidence.members.iter().filter(|(id, _)| Some(**id) != evidence.own_id);
         let (id, _) = others.find(|(_, member)| member.is_learner)?;
-        Some(Plan::manual(format!(
+        Some(RepairPlan::manual(format!(
             "etcd allows one learner by default, so promote or remove the learner {} before you \
              add another.",
             evidence.name_of(*id)
@@ -172,13 +182,13 @@ impl<'a> Subject<'a> {
     }
 
     /// Returns the members that a snapshot or a database file lists, or `None` for a directory.
-    fn members_in_file(&self) -> Option<Vec<Identity>> {
+    fn members_in_file(&self) -> Option<Vec<MemberIdentity>> {
         if self.evidence.directory.is_some() {
             return None;
         }
         let members = self.evidence.buckets.members().map(|member| {
             let urls = Vec::from_iter(member.peer_urls.iter().map(Url::new));
-            Identity::new(Some(&member.name), &urls, member.is_learner)
+            MemberIdentity::new(Some(&member.name), &urls, member.is_learner)
         });
         Some(members.collect())
     }
@@ -189,7 +199,7 @@ impl<'a> Subject<'a> {
         introduction: &str,
         source: &Self,
         bases: &[&Self],
-        others: Vec<Member>,
+        others: Vec<RepairMember>,
         uses_backup: bool,
     ) -> Procedure {
         let wal = &source.evidence.wal;
@@ -208,7 +218,7 @@ impl<'a> Subject<'a> {
         {
             member.identity = only.clone();
         }
-        let restore = Restore {
+        let restore = ClusterRestore {
             member,
             salvage: Some(Salvage {
                 input: source.path(),
@@ -218,7 +228,7 @@ impl<'a> Subject<'a> {
                 // The leader acknowledges a write before the followers record that it is committed.
                 include_uncommitted: has_peers && wal.last_index > wal.committed,
                 uses_backup,
-                content: Content {
+                content: DataContent {
                     revision: source.evidence.proven_revision().unsigned_abs(),
                     is_kubernetes: wal.has_kubernetes_keys,
                 },
@@ -233,13 +243,13 @@ impl<'a> Subject<'a> {
                 && self.evidence.directory.as_ref().is_some_and(|it| lacks_segments(it.wal())),
             others,
         };
-        let plan = Plan::note(introduction).then(Repair::Restore(Box::new(restore)).plan());
+        let plan = RepairPlan::note(introduction).then(Repair::Restore(Box::new(restore)).plan());
         self.connection().via_member(plan)
     }
 }
 
 /// Returns the data directory, if a command can change it.
-fn data_dir(evidence: &Evidence, archive: Option<&Path>) -> Option<PathBuf> {
+fn data_dir(evidence: &DataEvidence, archive: Option<&Path>) -> Option<PathBuf> {
     if archive.is_some() {
         return None;
     }

@@ -1,10 +1,10 @@
 //! Finds the v2 data that keeps etcd 3.6 from starting, and says how to remove it.
 
-use super::evidence::Evidence;
+use super::evidence::DataEvidence;
 use crate::base::text::shell::quote;
 use crate::doctor::upgrade::TURN_OFF_V2_API;
-use crate::inspect::verify::{Cause, Severity};
-use crate::recovery::{Depth, Error, Input};
+use crate::inspect::verify::{FindingCause, Severity};
+use crate::recovery::{Depth, Error, RecoveryInput};
 
 /// The number of paths that a message names.
 const MAX_NAMED: usize = 5;
@@ -20,16 +20,16 @@ pub(crate) struct V2Content {
 
 impl V2Content {
     /// Fails unless the WAL and the `.snap` files can be read, because they could hide v2 data.
-    pub(crate) fn read(input: Input<'_>) -> Result<Self, Error> {
+    pub(crate) fn read(input: RecoveryInput<'_>) -> Result<Self, Error> {
         if input.directory()?.is_none() {
             return Err(Error::NoWal(input.path.to_owned()));
         }
-        let evidence = Evidence::gather(input, Depth::WithoutReplay)?;
+        let evidence = DataEvidence::gather(input, Depth::WithoutReplay)?;
         let database = evidence.directory.as_ref().map(|directory| directory.database());
         let mut faults = evidence.findings().filter(|finding| {
             finding.severity >= Severity::Unread
                 && Some(&finding.file) != database.as_ref()
-                && !matches!(finding.cause, Cause::WalEnd | Cause::Membership(_))
+                && !matches!(finding.cause, FindingCause::WalEnd | FindingCause::Membership(_))
         });
         match (faults.next(), &evidence.start_files) {
             (None, Some(files)) => Ok(Self {

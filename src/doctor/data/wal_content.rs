@@ -2,14 +2,14 @@
 
 use crate::format::schema::{self, Version};
 use crate::format::snap::Attributes;
-use crate::format::wal::{ConfChange, ConfChangeType, Entry, EntryKind, Metadata, Payload};
+use crate::format::wal::{ConfChange, ConfChangeType, Entry, EntryKind, EntryPayload, Metadata};
 use crate::inspect::MemberFacts;
 use crate::inspect::logs::each_put;
 use crate::keys::kubernetes::ObjectKey;
 use crate::pb::etcdserverpb::alarm_request::AlarmAction;
 use crate::pb::etcdserverpb::request_op::Request;
 use crate::pb::etcdserverpb::{AlarmRequest, InternalRaftRequest, PutRequest, RequestOp};
-use crate::recovery::{Buckets, Error, Log, v2_keys};
+use crate::recovery::{Buckets, Error, WalIndex, v2_keys};
 
 /// What the usable WAL entries hold.
 #[derive(Default)]
@@ -71,7 +71,11 @@ pub(crate) struct VersionChange {
 }
 
 impl WalContent {
-    pub(crate) fn read(log: &Log, buckets: &Buckets, applied: Option<u64>) -> Result<Self, Error> {
+    pub(crate) fn read(
+        log: &WalIndex,
+        buckets: &Buckets,
+        applied: Option<u64>,
+    ) -> Result<Self, Error> {
         let last = log.last_index();
         let mut content = Self {
             writer: log.summary.metadata,
@@ -157,8 +161,8 @@ impl WalContent {
             self.read_put(put.key, put.value);
             return;
         }
-        match Payload::decode(entry) {
-            Ok(Payload::V2(request)) => {
+        match EntryPayload::decode(entry) {
+            Ok(EntryPayload::V2(request)) => {
                 self.last_v2 = entry.index;
                 match (request.method(), request.path(), Attributes::member_at(request.path())) {
                     ("PUT", "/0/version", _) => self.read_version(entry, request.val(), true),
@@ -169,7 +173,7 @@ impl WalContent {
                     _ => self.last_unconvertible_v2 = entry.index,
                 }
             }
-            Ok(Payload::V3(request)) => {
+            Ok(EntryPayload::V3(request)) => {
                 // A health check also logs an alarm request, which only lists the alarms.
                 let raises_alarm =
                     request.alarm.is_some_and(|it| it.action == AlarmAction::Activate as i32);

@@ -1,16 +1,16 @@
 //! Lists what the data shows besides its faults: alarms, conditions, and obstacles to an upgrade.
 
-use super::evidence::Evidence;
+use super::evidence::DataEvidence;
 use super::start::Boot;
-use super::subject::Subject;
+use super::subject::ExaminedInput;
 use crate::base::release::faults::production_warning;
 use crate::base::release::{EtcdVersion, READABLE};
 use crate::format::schema::{Bucket, quorum};
-use crate::inspect::verify::Cause;
+use crate::inspect::verify::FindingCause;
 use crate::keys::analysis::LeaseSpace;
 use crate::pb::etcdserverpb::AlarmType;
 
-pub(super) fn about_data(evidence: &Evidence) -> Vec<String> {
+pub(super) fn about_data(evidence: &DataEvidence) -> Vec<String> {
     let mut warnings = Vec::new();
     if evidence.report.without_hash {
         warnings
@@ -48,12 +48,15 @@ pub(super) fn about_data(evidence: &Evidence) -> Vec<String> {
     warnings
 }
 
-pub(super) fn about_version(evidence: &Evidence, requested: Option<EtcdVersion>) -> Option<String> {
+pub(super) fn about_version(
+    evidence: &DataEvidence,
+    requested: Option<EtcdVersion>,
+) -> Option<String> {
     if let Some(version) = requested {
         return production_warning(&version.release()?);
     }
     let is_assumed = evidence.required_version().is_none()
-        && !evidence.has(&Cause::UnknownVersion)
+        && !evidence.has(&FindingCause::UnknownVersion)
         && evidence.etcd_2_version().is_none();
     if !is_assumed {
         return None;
@@ -75,7 +78,7 @@ pub(super) fn about_version(evidence: &Evidence, requested: Option<EtcdVersion>)
 }
 
 /// Lists what a start depends on besides the files. On a node, the log shows the outcome instead.
-pub(super) fn conditions(subject: &Subject<'_>) -> Vec<String> {
+pub(super) fn conditions(subject: &ExaminedInput<'_>) -> Vec<String> {
     let evidence = &subject.evidence;
     let mut warnings = Vec::new();
     if evidence.report.live {
@@ -98,7 +101,7 @@ pub(super) fn conditions(subject: &Subject<'_>) -> Vec<String> {
 
 /// Lists what would keep the next minor version from starting. If `current` is itself an upgrade,
 /// its blockers are causes, and only the doubts about the membership are left.
-pub(super) fn upgrade_blockers(evidence: &Evidence, current: EtcdVersion) -> Vec<String> {
+pub(super) fn upgrade_blockers(evidence: &DataEvidence, current: EtcdVersion) -> Vec<String> {
     let seen = Boot::new(evidence, current).blockers();
     let mut lines = Vec::new();
     let is_upgrade = current.minor() != evidence.written_by().minor();
@@ -114,7 +117,7 @@ pub(super) fn upgrade_blockers(evidence: &Evidence, current: EtcdVersion) -> Vec
             }
         }
         for finding in evidence.findings() {
-            if let Cause::Membership(minors) = &finding.cause
+            if let FindingCause::Membership(minors) = &finding.cause
                 && *minors.start() == version.minor()
             {
                 lines.push(finding.what.clone());

@@ -1,7 +1,7 @@
 //! The model of a cluster: who runs, who votes, and where the keys are.
 
 use super::situation::{Doctor, Fault, Run, Situation};
-use crate::ops::membership::{self, Observation};
+use crate::ops::membership::{self, ClusterObservation};
 
 /// Sets of keys, as bits.
 pub(super) const CURRENT_KEYS: u8 = 1;
@@ -49,7 +49,7 @@ pub(super) enum Files {
 }
 
 #[derive(Debug, Clone, PartialEq, Eq, Hash)]
-pub(super) struct Member {
+pub(super) struct ModelMember {
     pub(super) is_listed: bool,
     pub(super) is_learner: bool,
     /// It was added again, so the ID in its old files is unknown to the cluster.
@@ -80,7 +80,7 @@ pub(super) struct Settings {
     pub(super) is_parked: bool,
 }
 
-impl Member {
+impl ModelMember {
     pub(super) fn is_voter(&self) -> bool {
         self.is_listed && !self.is_learner
     }
@@ -110,7 +110,7 @@ impl Member {
 
 #[derive(Debug, Clone, PartialEq, Eq, Hash)]
 pub(super) struct Cluster {
-    pub(super) members: Vec<Member>,
+    pub(super) members: Vec<ModelMember>,
     /// What is still wrong with m1.
     pub(super) fault: Option<Fault>,
     /// The members list the new peer URL of m1.
@@ -126,7 +126,7 @@ pub(super) struct Cluster {
 
 impl Cluster {
     pub(super) fn new(situation: &Situation) -> Self {
-        let member = |(at, run): (usize, &Run)| Member {
+        let member = |(at, run): (usize, &Run)| ModelMember {
             is_listed: true,
             is_learner: run.is_learner(),
             has_new_id: false,
@@ -195,8 +195,8 @@ impl Cluster {
     }
 
     /// Returns what the live checks see.
-    pub(super) fn observe(&self) -> Observation {
-        let state = |member: &Member| match member.run() {
+    pub(super) fn observe(&self) -> ClusterObservation {
+        let state = |member: &ModelMember| match member.run() {
             Run::Removed => ' ',
             Run::Learns => 'L',
             Run::Unstarted => 'l',

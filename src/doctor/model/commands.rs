@@ -6,7 +6,7 @@ use super::doctors::LISTENER;
 use super::operator::{Operator, Surprise};
 use super::sentences::{Fact, Host};
 use super::situation::{Doctor, Fault, IN_USE, Situation, Supervisor};
-use crate::ops::membership::{Forecast, Proposal, Risk};
+use crate::ops::membership::{Forecast, MembershipRisk, ProposedChange};
 
 const UNKNOWN: Failure = Impossible("unknown command");
 const MANIFEST: &str = "/model/manifests/etcd.yaml";
@@ -234,11 +234,14 @@ impl Operator<'_> {
         if if_safe {
             let can_tell = !self.situation.hides_metrics || self.knows(Fact::MayLackMetrics);
             require(can_tell, Impossible("no metrics"))?;
-            let proposal =
-                if is_update { Proposal::Update(id(at), &urls) } else { Proposal::Remove(id(at)) };
+            let proposal = if is_update {
+                ProposedChange::Update(id(at), &urls)
+            } else {
+                ProposedChange::Remove(id(at))
+            };
             match Forecast::new(&self.cluster.observe(), proposal).unwrap().risks.first() {
                 None => {}
-                Some(Risk::StillConnected { .. }) => return Err(Connected),
+                Some(MembershipRisk::StillConnected { .. }) => return Err(Connected),
                 Some(_) => return Err(Needed(at)),
             }
         }

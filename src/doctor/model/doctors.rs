@@ -10,26 +10,26 @@ use super::situation::{Doctor, Fault, IN_USE, Run, SIZE, Situation, Supervisor};
 use crate::base::causes::CauseId;
 use crate::base::container::{Container, Pod, Workload, recorded};
 use crate::base::excerpt::Url;
-use crate::base::tls::Chain;
+use crate::base::tls::CertificateChain;
 use crate::deployment::server_config::Flag;
 use crate::deployment::server_log::Time;
-use crate::deployment::{Installer, Settings};
+use crate::deployment::{Installer, MemberSettings};
 use crate::doctor::certificate::{Defect, Expiry};
 use crate::doctor::cluster::tests::situation::{findings, survey};
 use crate::doctor::data::diagnosis::assess;
-use crate::doctor::data::evidence::Evidence;
+use crate::doctor::data::evidence::DataEvidence;
 use crate::doctor::data::rebuild;
-use crate::doctor::data::subject::Subject;
-use crate::doctor::node::{Answer, Node, Reply, presence, reissue};
+use crate::doctor::data::subject::ExaminedInput;
+use crate::doctor::node::{MemberAnswer, MemberReply, NodeEvidence, presence, reissue};
 use crate::doctor::repair::{
-    Disk, Identity, Member, MemberState, Plan, Presence, Procedure, Repair, Route, Site, find_site,
-    finish_join,
+    CommandRoute, Disk, MemberIdentity, MemberPresence, MemberState, Procedure, Repair,
+    RepairMember, RepairPlan, Site, find_site, finish_join,
 };
 use crate::format::data_dir::DataDir;
-use crate::inspect::verify::{Cause, DatabaseFacts, Finding, Kind, Report, Severity};
+use crate::inspect::verify::{DatabaseFacts, Finding, FindingCause, Kind, Report, Severity};
 use crate::inspect::{MemberFacts, Opening};
 use crate::pb::etcdserverpb::AlarmRequest;
-use crate::recovery::Input;
+use crate::recovery::RecoveryInput;
 
 pub(super) const LISTENER: &str = "http://127.0.0.1:2379";
 const PAGE_SIZE: u64 = 4000;
@@ -41,35 +41,37 @@ static POD: LazyLock<Pod> = LazyLock::new(|| Pod {
     ..recorded::pod("etcd-1")
 });
 
-static CHAIN: LazyLock<Chain> = LazyLock::new(|| {
-    Chain::read(concat!(env!("CARGO_MANIFEST_DIR"), "/tests/fixtures/tls/leaf.crt").as_ref())
-        .unwrap()
+static CHAIN: LazyLock<CertificateChain> = LazyLock::new(|| {
+    CertificateChain::read(
+        concat!(env!("CARGO_MANIFEST_DIR"), "/tests/fixtures/tls/leaf.crt").as_ref(),
+    )
+    .unwrap()
 });
 
 pub(super) fn plans(situation: &Situation) -> Vec<Procedure> {
     let settings = settings(situation);
     match situation.doctor {
         Doctor::Cluster => of_cluster(situation, &settings),
-        Doctor::Files => of_node(situation, &subject(situation, &Settings::default())),
+        Doctor::Files => of_node(situation, &subject(situation, &MemberSettings::default())),
         Doctor::Config | Doctor::Node => of_node(situation, &subject(situation, &settings)),
     }
 }
 
-fn of_cluster(situation: &Situation, settings: &Settings) -> Vec<Procedure> {
+fn of_cluster(situation: &Situation, settings: &MemberSettings) -> Vec<Procedure> {
     let mut survey = survey(situation);
     if let Some(own) = survey.members.iter_mut().find(|member| member.id == 1) {
         own.site = find_site(settings, None, None);
     }
-    let route = |_: &_, via: &[u64]| Route {
+    let route = |_: &_, via: &[u64]| CommandRoute {
         target: format!("--member {}", Vec::from_iter(via.iter().map(u64::to_string)).join(",")),
         credentials: if situation.has_password { " --user root" } else { "" }.to_owned(),
-        ..Route::default()
+        ..CommandRoute::default()
     };
     let repairs = findings(&survey, situation.fault).into_iter().filter_map(|it| it.repair);
     repairs.map(|plan| plan.finish(&route)).collect()
 }
 
-pub(super) fn of_node(situation: &Situation, subject: &Subject<'_>) -> Vec<Procedure> {
+pub(super) fn of_node(situation: &Situation, subject: &ExaminedInput<'_>) -> Vec<Procedure> {
     match situation.fault {
         Fault::Outage => {
             let others = subject.evidence.members.iter().skip(1);
@@ -95,14 +97,14 @@ pub(super) fn of_node(situation: &Situation, subject: &Subject<'_>) -> Vec<Proce
 /// Returns the advice for the new member at this position, whose log ends with "incompatible with
 /// current running cluster".
 pub(super) fn after_rejection(situation: &Situation, at: usize) -> Procedure {
-    let identity = Identity::new(Some(&format!("m{}", at + 1)), &[], true);
-    let member = Member { identity, site: Site::default(), state: MemberState::default() };
-    let route = |_: &_, _: &[u64]| Route {
+    let identity = MemberIdentity::new(Some(&format!("m{}", at + 1)), &[], true);
+    let member = RepairMember { identity, site: Site::default(), state: MemberState::default() };
+    let route = |_: &_, _: &[u64]| CommandRoute {
         target: "--endpoints CLIENT_URLS".to_owned(),
         credentials: if situation.has_password { " --user root" } else { "" }.to_owned(),
-        ..Route::default()
+        ..CommandRoute::default()
     };
-    let advice = Plan::manual(CauseId::WrongVersion.entry().repair);
+    let advice = RepairPlan::manual(CauseId::WrongVersion.entry().repair);
     advice.then(finish_join(&member).unwrap()).finish(&route)
 }
 
@@ -122,8 +124,8 @@ fn data_dir(situation: &Situation) -> &'static str {
     }
 }
 
-pub(super) fn settings(situation: &Situation) -> Settings {
-    let mut settings = Settings::default();
+pub(super) fn settings(situation: &Situation) -> MemberSettings {
+    let mut settings = MemberSettings::default();
     settings.is_complete = true;
     settings.set(Flag::Name, "m1");
     settings.set(Flag::DataDir, data_dir(situation));
@@ -176,16 +178,19 @@ fn container(labels: &serde_json::Value) -> Workload {
     Workload::Container(found)
 }
 
-pub(super) fn subject<'a>(situation: &Situation, settings: &'a Settings) -> Subject<'a> {
+pub(super) fn subject<'a>(
+    situation: &Situation,
+    settings: &'a MemberSettings,
+) -> ExaminedInput<'a> {
     let has_lost_file = matches!(situation.fault, Fault::LostFile | Fault::Emptied);
     let is_up = situation.members[0].is_up();
     let seen = MemberState {
         presence: if is_up {
-            Presence::Runs
+            MemberPresence::Runs
         } else if has_lost_file {
-            Presence::Unknown
+            MemberPresence::Unknown
         } else {
-            Presence::Down
+            MemberPresence::Down
         },
         id: if situation.fault == Fault::Emptied { 0 } else { 1 },
         has_lost_file,
@@ -194,7 +199,7 @@ pub(super) fn subject<'a>(situation: &Situation, settings: &'a Settings) -> Subj
         ..MemberState::default()
     };
     let answer = (situation.doctor == Doctor::Node).then(|| answer(situation));
-    let node = Node {
+    let node = NodeEvidence {
         settings,
         log: None,
         starter_errors: &[],
@@ -207,9 +212,13 @@ pub(super) fn subject<'a>(situation: &Situation, settings: &'a Settings) -> Subj
         opening: &OPENING,
         now: Time::now(),
     };
-    Subject {
+    ExaminedInput {
         evidence: evidence(situation),
-        input: Input { path: data_dir(situation).as_ref(), wal_dir: None, opening: &OPENING },
+        input: RecoveryInput {
+            path: data_dir(situation).as_ref(),
+            wal_dir: None,
+            opening: &OPENING,
+        },
         archive: None,
         settings,
         state: presence::refine(seen, &node),
@@ -218,12 +227,12 @@ pub(super) fn subject<'a>(situation: &Situation, settings: &'a Settings) -> Subj
 }
 
 /// Older releases report their status without a login. For newer ones, see [`Doctor::Config`].
-fn answer(situation: &Situation) -> Answer {
+fn answer(situation: &Situation) -> MemberAnswer {
     let reply = match situation.members[0] {
-        Run::Silent | Run::Down | Run::Unstarted | Run::Removed => Reply::None(String::new()),
+        Run::Silent | Run::Down | Run::Unstarted | Run::Removed => MemberReply::None(String::new()),
         Run::Answers | Run::Learns => {
             let survey = survey(situation);
-            Reply::Status {
+            MemberReply::Status {
                 id: 1,
                 serves: false,
                 quorum: survey.quorum_view(&survey.members[0]),
@@ -235,7 +244,7 @@ fn answer(situation: &Situation) -> Answer {
         }
     };
     let needs_login = situation.has_password;
-    Answer { reply, checks: Vec::new(), needs_login, alarm: None, failed_urls: Vec::new() }
+    MemberAnswer { reply, checks: Vec::new(), needs_login, alarm: None, failed_urls: Vec::new() }
 }
 
 fn stored_members(situation: &Situation) -> BTreeMap<u64, MemberFacts> {
@@ -248,14 +257,14 @@ fn stored_members(situation: &Situation) -> BTreeMap<u64, MemberFacts> {
     (1..=situation.members.len() as u64).map(|id| (id, facts(id))).collect()
 }
 
-fn evidence(situation: &Situation) -> Evidence {
+fn evidence(situation: &Situation) -> DataEvidence {
     let path = PathBuf::from(data_dir(situation));
     let is_empty = situation.fault == Fault::Emptied;
     let members = if is_empty { BTreeMap::new() } else { stored_members(situation) };
     let causes = match situation.fault {
-        Fault::Damaged => vec![Cause::NoHardState],
-        Fault::LostFile => vec![Cause::DatabaseMissing],
-        Fault::Emptied => vec![Cause::DatabaseMissing, Cause::WalMissing],
+        Fault::Damaged => vec![FindingCause::NoHardState],
+        Fault::LostFile => vec![FindingCause::DatabaseMissing],
+        Fault::Emptied => vec![FindingCause::DatabaseMissing, FindingCause::WalMissing],
         _ => Vec::new(),
     };
     let finding = |cause| Finding {
@@ -265,7 +274,7 @@ fn evidence(situation: &Situation) -> Evidence {
         place: None.into(),
         what: String::new(),
     };
-    let database = (!causes.contains(&Cause::DatabaseMissing)).then(|| DatabaseFacts {
+    let database = (!causes.contains(&FindingCause::DatabaseMissing)).then(|| DatabaseFacts {
         high_water_mark: SIZE / PAGE_SIZE,
         pages_in_use: IN_USE / PAGE_SIZE,
         revisions: 8,
@@ -273,7 +282,7 @@ fn evidence(situation: &Situation) -> Evidence {
         exact: true,
         ..DatabaseFacts::default()
     });
-    let mut evidence = Evidence {
+    let mut evidence = DataEvidence {
         directory: Some(DataDir::at(&path)),
         report: Report {
             findings: causes.into_iter().map(finding).collect(),

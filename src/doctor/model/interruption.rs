@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use super::cluster::{Cluster, Files, Member};
+use super::cluster::{Cluster, Files, ModelMember};
 use super::operator::{Operator, Outcome, Surprise};
 use super::sentences::{Fact, Library, Script};
 use super::situation::{Doctor, Fault, ROOMS, Run, Situation, Supervisor};
@@ -95,8 +95,10 @@ fn advise(
     cluster: &Cluster,
     library: &mut Library,
 ) -> Option<Advice> {
-    let mut seen =
-        Situation { members: cluster.members.iter().map(Member::run).collect(), ..first.clone() };
+    let mut seen = Situation {
+        members: cluster.members.iter().map(ModelMember::run).collect(),
+        ..first.clone()
+    };
     if let Some(at) = cluster.members.iter().position(|it| it.is_rejected) {
         let scripts = Rc::from([library.read(doctors::after_rejection(first, at))]);
         return Some((Situation { doctor: Doctor::Node, ..seen }, scripts, 0));

@@ -6,12 +6,12 @@ use super::situation::Fault::{Damaged, Diverged, Expired, Full, LostFile, Moved,
 use super::situation::{ROOMS, Situation, Supervisor, Upgraded};
 use crate::deployment::server_config::Flag;
 use crate::doctor::cluster::tests::situation::{findings, survey};
-use crate::doctor::repair::{Kind, Procedure, Route};
+use crate::doctor::repair::{CommandRoute, Procedure, StepKind};
 
 pub(super) fn render(plan: &Procedure) -> String {
     let mut text = String::new();
     for part in plan.steps() {
-        let mark = if matches!(part.kind, Kind::Note | Kind::Option) { ' ' } else { '-' };
+        let mark = if matches!(part.kind, StepKind::Note | StepKind::Option) { ' ' } else { '-' };
         text += &format!("{mark} {}\n", part.description);
         text.extend(part.commands.iter().map(|command| format!("    $ {command}\n")));
     }
@@ -113,7 +113,7 @@ fn member_with_a_shared_name_is_stopped_by_its_url() {
     let mut survey = survey(&Situation::new(Cluster, Outage, "daa"));
     survey.members[0].name = "m2".to_owned();
     let plan = findings(&survey, Outage).remove(0).repair.unwrap();
-    let text = render(&plan.finish(&|_, _| Route::default()));
+    let text = render(&plan.finish(&|_, _| CommandRoute::default()));
     assert!(text.contains("- Stop m2 at http://m1:2380, and"), "{text}");
 }
 

@@ -12,13 +12,13 @@ use std::os::unix::fs::MetadataExt as _;
 use std::path::{Path, PathBuf};
 
 use super::findings::Findings;
-use super::member::Member;
+use super::member::ExaminedMember;
 use crate::base::causes::CauseId;
 use crate::base::text::count;
 use crate::base::text::shell::quote_path;
-use crate::deployment::Settings;
+use crate::deployment::MemberSettings;
 use crate::deployment::server_config::Flag;
-use crate::doctor::Start;
+use crate::doctor::StartForecast;
 use crate::doctor::repair::Procedure;
 use crate::format::data_dir::layout;
 
@@ -63,7 +63,7 @@ struct Entry {
     metadata: Metadata,
 }
 
-pub(super) fn check(member: &Member<'_>, user: u32, found: &mut Findings) {
+pub(super) fn check(member: &ExaminedMember<'_>, user: u32, found: &mut Findings) {
     let settings = member.settings;
     let is_logged = member.failed_with(CauseId::PermissionDenied);
     // A copy has other parent directories, and often other owners.
@@ -99,15 +99,15 @@ pub(super) fn check(member: &Member<'_>, user: u32, found: &mut Findings) {
         return;
     }
     let (effect, text) = if settings.prepares_paths && !is_logged {
-        (Start::Unknown, format!("{text}, unless the unit corrects that at the start"))
+        (StartForecast::Unknown, format!("{text}, unless the unit corrects that at the start"))
     } else {
-        (Start::Fails, text)
+        (StartForecast::Fails, text)
     };
     found.fault(CauseId::PermissionDenied, effect, text, repair(member, &denied, user));
 }
 
 /// Lists what etcd needs. `is_exact` says that the user and the paths are those of the settings.
-fn needs(member: &Member<'_>, is_exact: bool) -> Vec<(PathBuf, Need)> {
+fn needs(member: &ExaminedMember<'_>, is_exact: bool) -> Vec<(PathBuf, Need)> {
     let settings = member.settings;
     let mut data = Vec::new();
     if let Some(data_dir) = member.data_dir {
@@ -163,7 +163,7 @@ fn parent_of_missing_part(path: &Path) -> Option<&Path> {
 }
 
 /// Returns the directories that etcd is known to pass on its way to `path`, the outermost first.
-fn searched_directories(settings: &Settings, path: &Path) -> Vec<PathBuf> {
+fn searched_directories(settings: &MemberSettings, path: &Path) -> Vec<PathBuf> {
     let root = &settings.root;
     // A container enters a volume at its top, whatever is above it on the host.
     let volumes = settings.mounts.iter().filter_map(|it| Some(root.locate(it.host.as_ref()?)));
@@ -198,7 +198,7 @@ fn add_parents(path: &Path, links_left: usize, parents: &mut Vec<PathBuf>) {
 }
 
 /// An access that depends on unknown groups is not denied. `is_logged` says that etcd logged a denial.
-fn is_denied(entry: &Entry, user: u32, settings: &Settings, is_logged: bool) -> bool {
+fn is_denied(entry: &Entry, user: u32, settings: &MemberSettings, is_logged: bool) -> bool {
     let Entry { path, need, metadata: file } = entry;
     let denies = |bits: u32| bits & need.bits() != need.bits();
     // With an ACL, the group's bits are the mask, which limits every entry.
@@ -265,7 +265,7 @@ fn describe(denied: &[&Entry], user: u32) -> String {
     text
 }
 
-fn repair(member: &Member<'_>, denied: &[&Entry], user: u32) -> Procedure {
+fn repair(member: &ExaminedMember<'_>, denied: &[&Entry], user: u32) -> Procedure {
     let mut manual = Procedure::empty();
     let mut commands = Vec::new();
     for Entry { path, need, metadata } in denied {

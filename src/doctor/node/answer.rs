@@ -6,21 +6,21 @@ use serde::Serialize;
 
 use super::findings::Findings;
 use super::log::on;
-use super::member::Member;
+use super::member::ExaminedMember;
 use super::{open_files, supervisor};
 use crate::base::causes::CauseId;
 use crate::base::excerpt::Url;
 use crate::client::Cause;
 use crate::deployment::server_config::Flag;
-use crate::doctor::cluster::Check;
-use crate::doctor::repair::{Fix, Plan, Procedure, QuorumView};
-use crate::doctor::{Diagnosis, Finding, Severity, Start};
+use crate::doctor::cluster::ClusterCheck;
+use crate::doctor::repair::{Fix, Procedure, QuorumView, RepairPlan};
+use crate::doctor::{Diagnosis, DoctorFinding, DoctorSeverity, StartForecast};
 
 /// What came of asking the member.
-pub(crate) struct Answer {
-    pub(crate) reply: Reply,
+pub(crate) struct MemberAnswer {
+    pub(crate) reply: MemberReply,
     /// The results of the cluster checks, the most urgent first.
-    pub(crate) checks: Vec<Finding>,
+    pub(crate) checks: Vec<DoctorFinding>,
     /// The member rejects a client without a password.
     pub(crate) needs_login: bool,
     /// The alarm that such a member shows at `/health`.
@@ -29,7 +29,7 @@ pub(crate) struct Answer {
     pub(crate) failed_urls: Vec<(Url, Cause)>,
 }
 
-pub(crate) enum Reply {
+pub(crate) enum MemberReply {
     /// The doctor lacks credentials, which says nothing about the member.
     NoAccess(String),
     /// The connection failed. The cause can be the member, or the route to it.
@@ -54,7 +54,7 @@ pub(crate) enum Reply {
 /// Whether the member answered a request.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "kebab-case")]
-pub(crate) enum Request {
+pub(crate) enum RequestOutcome {
     NotTried,
     NoAccess,
     Unanswered,
@@ -62,17 +62,19 @@ pub(crate) enum Request {
 }
 
 pub(super) fn check(
-    member: &Member<'_>,
-    answer: Option<&Answer>,
+    member: &ExaminedMember<'_>,
+    answer: Option<&MemberAnswer>,
     data: &Diagnosis,
     found: &mut Findings,
-) -> Request {
+) -> RequestOutcome {
     let name = member.name;
     check_defragmentation(member, answer.map(|it| &it.reply), found);
-    let Some(Answer { reply, checks, alarm, .. }) = answer else { return Request::NotTried };
+    let Some(MemberAnswer { reply, checks, alarm, .. }) = answer else {
+        return RequestOutcome::NotTried;
+    };
     let mut problems = checks.iter().filter_map(|check| Some((check.cause?, check)));
     let request = match reply {
-        Reply::NoAccess(reason) | Reply::NoConnection(reason) => {
+        MemberReply::NoAccess(reason) | MemberReply::NoConnection(reason) => {
             if member.is_running() {
                 found.skipped.push(format!("the cluster: {reason}"));
                 // The files of a running member show an alarm without a login.
@@ -82,47 +84,56 @@ pub(super) fn check(
                     report_alarm(member, alarm, data, found);
                 }
             }
-            Request::NoAccess
+            RequestOutcome::NoAccess
         }
-        Reply::None(reason) => {
+        MemberReply::None(reason) => {
             report_silence(member, reason, found);
-            Request::Unanswered
+            RequestOutcome::Unanswered
         }
-        Reply::Rejected(_) | Reply::FailedHandshake(_) if !member.is_running() => Request::NoAccess,
-        Reply::Rejected(_) | Reply::FailedHandshake(_)
+        MemberReply::Rejected(_) | MemberReply::FailedHandshake(_) if !member.is_running() => {
+            RequestOutcome::NoAccess
+        }
+        MemberReply::Rejected(_) | MemberReply::FailedHandshake(_)
             if found.prevent_start()
                 || found.fails_handshakes
                 || found.has(CauseId::OwnCertificateRejected) =>
         {
-            Request::Unanswered
+            RequestOutcome::Unanswered
         }
-        Reply::Rejected(reason) => {
+        MemberReply::Rejected(reason) => {
             let text = format!(
                 "{name} rejects a client with the certificates of its own settings: {reason}"
             );
-            found.fault(CauseId::RejectedCertificate, Start::Starts, text, trust_again(member));
-            Request::Unanswered
+            found.fault(
+                CauseId::RejectedCertificate,
+                StartForecast::Starts,
+                text,
+                trust_again(member),
+            );
+            RequestOutcome::Unanswered
         }
-        Reply::FailedHandshake(reason) => {
+        MemberReply::FailedHandshake(reason) => {
             found.is_inconclusive = true;
             found.warnings.push(format!(
                 "a TLS handshake with {name}'s own settings fails, so it may serve no client: \
                  {reason}"
             ));
-            Request::NoAccess
+            RequestOutcome::NoAccess
         }
-        Reply::Status { id, .. } if is_another_process(member, *id) => {
+        MemberReply::Status { id, .. } if is_another_process(member, *id) => {
             found.warnings.push(format!(
                 "member {id:x} answers at {name}'s client URL, but nothing shows that it uses this \
                  data directory; `ps -C etcd -o pid,args` shows its settings"
             ));
-            return Request::NoAccess;
+            return RequestOutcome::NoAccess;
         }
-        Reply::Status { id, serves: false, .. } if checks.iter().any(|it| is_transfer(it, *id)) => {
+        MemberReply::Status { id, serves: false, .. }
+            if checks.iter().any(|it| is_transfer(it, *id)) =>
+        {
             found.is_starting = true;
-            Request::Answered
+            RequestOutcome::Answered
         }
-        Reply::Status { serves, .. } => {
+        MemberReply::Status { serves, .. } => {
             // The doctor shares the member's bad network, so its checks blame the peers.
             let is_explained = *serves || found.has(CauseId::StalledHandshake);
             if !is_explained
@@ -130,9 +141,9 @@ pub(super) fn check(
                 && !found.has(cause.as_logged())
             {
                 let repair = repair_of(check, cause, data);
-                found.fault(cause, Start::Starts, check.labelled(), repair);
+                found.fault(cause, StartForecast::Starts, check.labelled(), repair);
             }
-            Request::Answered
+            RequestOutcome::Answered
         }
     };
     if member.is_running() {
@@ -144,13 +155,15 @@ pub(super) fn check(
             };
             list.push(check.labelled());
         }
-        found.skipped.extend(checks.iter().filter(|it| awaits_hashes(it)).map(Finding::labelled));
+        found
+            .skipped
+            .extend(checks.iter().filter(|it| awaits_hashes(it)).map(DoctorFinding::labelled));
     }
     request
 }
 
 /// Returns the repair of a failed cluster check, or `None` if the advice for the data is its repair.
-fn repair_of(check: &Finding, cause: CauseId, data: &Diagnosis) -> Option<Procedure> {
+fn repair_of(check: &DoctorFinding, cause: CauseId, data: &Diagnosis) -> Option<Procedure> {
     if !data.alarms.is_empty() && !data.steps.is_empty() {
         return None;
     }
@@ -161,7 +174,7 @@ fn repair_of(check: &Finding, cause: CauseId, data: &Diagnosis) -> Option<Proced
 }
 
 /// Reports a running member that does not answer, unless another finding explains that.
-fn report_silence(member: &Member<'_>, reason: &str, found: &mut Findings) {
+fn report_silence(member: &ExaminedMember<'_>, reason: &str, found: &mut Findings) {
     let is_explained = found.prevent_start()
         || found.is_starting
         || found.has(CauseId::NoAnswer)
@@ -175,25 +188,30 @@ fn report_silence(member: &Member<'_>, reason: &str, found: &mut Findings) {
     if let Some(open_files) = open_files::near_limit(member) {
         text += &format!("; {open_files}");
     }
-    found.fault(CauseId::NoAnswer, Start::Starts, text, examine_process(member));
+    found.fault(CauseId::NoAnswer, StartForecast::Starts, text, examine_process(member));
 }
 
-fn report_alarm(member: &Member<'_>, alarm: &str, data: &Diagnosis, found: &mut Findings) {
+fn report_alarm(member: &ExaminedMember<'_>, alarm: &str, data: &Diagnosis, found: &mut Findings) {
     let (cause, effect) = match alarm {
         "NOSPACE" => (CauseId::QuotaExceeded, "accepts only reads and deletes"),
         _ => (CauseId::CorruptAlarm, "rejects writes"),
     };
     let repair = if data.alarms.is_empty() {
-        let plan = Plan::ekctl("Log in, and follow the advice of this command.", [Fix::Diagnose]);
+        let plan =
+            RepairPlan::ekctl("Log in, and follow the advice of this command.", [Fix::Diagnose]);
         Some(member.connection().via_member(plan).complete())
     } else {
         None
     };
     let text = format!("{} has an active {alarm} alarm, so it {effect}", member.name);
-    found.fault(cause, Start::Starts, text, repair);
+    found.fault(cause, StartForecast::Starts, text, repair);
 }
 
-fn check_defragmentation(member: &Member<'_>, reply: Option<&Reply>, found: &mut Findings) {
+fn check_defragmentation(
+    member: &ExaminedMember<'_>,
+    reply: Option<&MemberReply>,
+    found: &mut Findings,
+) {
     if !member.is_running() {
         return;
     }
@@ -206,35 +224,35 @@ fn check_defragmentation(member: &Member<'_>, reply: Option<&Reply>, found: &mut
         on(since)
     );
     match reply {
-        Some(Reply::Status { serves: true, .. }) => {}
-        Some(Reply::None(_)) => {
+        Some(MemberReply::Status { serves: true, .. }) => {}
+        Some(MemberReply::None(_)) => {
             let wait = "Wait until it has finished. If a backup of this member has stalled, end \
                         that backup, because the defragmentation waits for it.";
-            found.fault(CauseId::NoAnswer, Start::Starts, text, Procedure::new(wait, []));
+            found.fault(CauseId::NoAnswer, StartForecast::Starts, text, Procedure::new(wait, []));
         }
         _ => found.warnings.push(text),
     }
 }
 
 /// Returns whether a finding says that the hashes are compared only on request.
-fn awaits_hashes(finding: &Finding) -> bool {
-    finding.check == Some(Check::Hashes)
-        && finding.severity == Severity::Skipped
+fn awaits_hashes(finding: &DoctorFinding) -> bool {
+    finding.check == Some(ClusterCheck::Hashes)
+        && finding.severity == DoctorSeverity::Skipped
         && finding.repair.is_some()
 }
 
 /// Returns whether a finding says that a member serves no reads while it receives a snapshot.
-fn is_transfer(finding: &Finding, id: u64) -> bool {
-    finding.check == Some(Check::Reads) && finding.snapshot_receiver == Some(id)
+fn is_transfer(finding: &DoctorFinding, id: u64) -> bool {
+    finding.check == Some(ClusterCheck::Reads) && finding.snapshot_receiver == Some(id)
 }
 
-fn is_another_process(member: &Member<'_>, id: u64) -> bool {
+fn is_another_process(member: &ExaminedMember<'_>, id: u64) -> bool {
     let is_read = member.subject.is_some() || member.is_empty;
     let writer = member.data().and_then(|data| data.wal.writer);
     (is_read && !member.is_running()) || writer.is_some_and(|writer| writer.node_id != id)
 }
 
-fn trust_again(member: &Member<'_>) -> Procedure {
+fn trust_again(member: &ExaminedMember<'_>) -> Procedure {
     let mut text = "etcd reads --trusted-ca-file only at its start. If that CA was replaced by \
         mistake, put the old CA and certificates back. If it was replaced on purpose, restart etcd."
         .to_owned();
@@ -248,7 +266,7 @@ fn trust_again(member: &Member<'_>) -> Procedure {
 }
 
 /// Silence has several causes, and the state of the process tells them apart.
-fn examine_process(member: &Member<'_>) -> Procedure {
+fn examine_process(member: &ExaminedMember<'_>) -> Procedure {
     let text = format!(
         "State T means that it is paused, D that it waits for the disk, and pipe_write that \
          nothing reads its log. If none appears, look for a firewall on the client port, or for \

@@ -4,17 +4,17 @@ use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
 
 use super::findings::Findings;
-use super::member::Member;
+use super::member::ExaminedMember;
 use super::membership::may_serve;
 use super::reissue;
 use crate::base::causes::CauseId;
 use crate::base::excerpt::{Url, is_key_data};
 use crate::base::release::EtcdVersion;
-use crate::base::tls::{self, Chain, PemFile, Revoked, Roots, Usage};
+use crate::base::tls::{self, CertificateChain, CertificateUsage, PemFile, RevokedSerials, Roots};
 use crate::client::Endpoint;
 use crate::deployment::Installer;
 use crate::deployment::server_config::Flag;
-use crate::doctor::Start;
+use crate::doctor::StartForecast;
 use crate::doctor::certificate::{Defect, Expiry, Requirements, defects};
 use crate::doctor::repair::Procedure;
 
@@ -47,8 +47,12 @@ impl Role {
     }
 }
 
-pub(super) fn check(member: &Member<'_>, version: Option<EtcdVersion>, found: &mut Findings) {
-    let Member { name, settings, .. } = member;
+pub(super) fn check(
+    member: &ExaminedMember<'_>,
+    version: Option<EtcdVersion>,
+    found: &mut Findings,
+) {
+    let ExaminedMember { name, settings, .. } = member;
     let skipped = found.skipped.len();
     for (role, listeners, auto) in [
         (Role::Peer, Flag::ListenPeerUrls, Flag::PeerAutoTls),
@@ -75,7 +79,7 @@ pub(super) fn check(member: &Member<'_>, version: Option<EtcdVersion>, found: &m
                 );
                 found.fault(
                     CauseId::UnusableCertificate,
-                    Start::Fails,
+                    StartForecast::Fails,
                     text,
                     Procedure::new(repair, []),
                 );
@@ -95,7 +99,7 @@ fn tls_hosts(urls: &[Url]) -> Vec<String> {
 }
 
 struct Check<'a> {
-    member: &'a Member<'a>,
+    member: &'a ExaminedMember<'a>,
     version: Option<EtcdVersion>,
     role: Role,
     found: &'a mut Findings,
@@ -106,7 +110,7 @@ impl Check<'_> {
         let Self { member, role, .. } = self;
         let [cert, key, ca] = role.flags();
         let authority = self.load(ca, |path| Roots::from_pem(&PemFile::read(path)?));
-        let Some((file, chain)) = self.load(cert, Chain::read) else { return };
+        let Some((file, chain)) = self.load(cert, CertificateChain::read) else { return };
         self.load(key, |path| PemFile::read(&file)?.with_key(&PemFile::read(path)?));
         // etcd opens its revocation list for each client that presents a certificate.
         if role == Role::Server && member.settings.is_set(ca) {
@@ -119,7 +123,7 @@ impl Check<'_> {
                     file: path.to_owned(),
                     reason: "etcd 3.6 and later read a revocation list only in DER form",
                 }),
-                list => Revoked::parse(&list),
+                list => RevokedSerials::parse(&list),
             });
         }
 
@@ -162,7 +166,7 @@ impl Check<'_> {
         flag: Flag,
         read: impl FnOnce(&Path) -> Result<T, tls::Error>,
     ) -> Option<(PathBuf, T)> {
-        let Member { name, settings, .. } = self.member;
+        let ExaminedMember { name, settings, .. } = self.member;
         if settings.text(flag).is_some_and(is_key_data) {
             let text = format!("{name} has the content of a file in --{flag}, instead of its path");
             let repair = format!(
@@ -170,7 +174,7 @@ impl Check<'_> {
                 settings.place()
             );
             let step = Procedure::new(repair, []);
-            self.found.fault(CauseId::UnusableCertificate, Start::Fails, text, step);
+            self.found.fault(CauseId::UnusableCertificate, StartForecast::Fails, text, step);
             return None;
         }
         let path = settings.path(flag).unwrap_or_else(|reason| {
@@ -216,7 +220,7 @@ impl Check<'_> {
                          phase certs etcd-{role}`."
                     );
                 }
-                let effect = if is_list { Start::Starts } else { Start::Fails };
+                let effect = if is_list { StartForecast::Starts } else { StartForecast::Fails };
                 self.found.fault(
                     CauseId::UnusableCertificate,
                     effect,
@@ -228,16 +232,16 @@ impl Check<'_> {
         None
     }
 
-    fn usages(&self) -> &'static [Usage] {
+    fn usages(&self) -> &'static [CertificateUsage] {
         let settings = self.member.settings;
         let is_mutual =
             settings.is_set(Flag::PeerTrustedCaFile) || settings.is_on(Flag::PeerClientCertAuth);
         match self.role {
             Role::Peer if is_mutual && !settings.is_set(Flag::PeerClientCertFile) => {
-                &[Usage::Server, Usage::Client]
+                &[CertificateUsage::Server, CertificateUsage::Client]
             }
-            Role::PeerClient => &[Usage::Client],
-            _ => &[Usage::Server],
+            Role::PeerClient => &[CertificateUsage::Client],
+            _ => &[CertificateUsage::Server],
         }
     }
 
@@ -268,7 +272,7 @@ impl Check<'_> {
     }
 
     /// Applies the member's own list of allowed peers to itself.
-    fn disallowed_name(&self, chain: &Chain) -> Option<Defect> {
+    fn disallowed_name(&self, chain: &CertificateChain) -> Option<Defect> {
         // Its peers can have other lists, so the member's own list matters only without a quorum.
         if self.role == Role::Server || !self.member.lacks_quorum() {
             return None;
@@ -282,7 +286,7 @@ impl Check<'_> {
         None
     }
 
-    fn report(&mut self, text: String, defect: &Defect, file: &Path, chain: &Chain) {
+    fn report(&mut self, text: String, defect: &Defect, file: &Path, chain: &CertificateChain) {
         let target = self.member.for_repair();
         let plan =
             reissue::plan(&target, self.member.settings, self.role.name(), defect, file, chain);
@@ -295,13 +299,14 @@ impl Check<'_> {
             };
             return self.found.warnings.push(format!("{text}; {remedy}"));
         }
-        let effect = if self.role == Role::Server { Start::Starts } else { Start::Hangs };
+        let effect =
+            if self.role == Role::Server { StartForecast::Starts } else { StartForecast::Hangs };
         self.found.fault(CauseId::InvalidCertificate, effect, text, repair);
     }
 }
 
 /// Returns whether the certificate has `name` in the place that `flag` checks.
-fn has_allowed_name(chain: &Chain, flag: Flag, name: &str) -> bool {
+fn has_allowed_name(chain: &CertificateChain, flag: Flag, name: &str) -> bool {
     if flag == Flag::PeerCertAllowedCn {
         chain.leaf.common_name.as_deref() == Some(name)
     } else {

@@ -9,31 +9,31 @@ use serde::Serialize;
 use super::directories::{Directories, find_interrupted_restore, find_wal, locate_data, read_data};
 use super::findings::Findings;
 use super::log::Log;
-use super::member::Member;
+use super::member::ExaminedMember;
 use super::procfs::Process;
 use super::{
-    Answer, ClusterSummary, Request, answer, certificates, failure, flags, host, identity,
-    listeners, lost_data, membership, peers, pod, process, runtime, slowness, supervisor,
+    ClusterSummary, MemberAnswer, RequestOutcome, answer, certificates, failure, flags, host,
+    identity, listeners, lost_data, membership, peers, pod, process, runtime, slowness, supervisor,
     unexplained, unit,
 };
-use crate::base::causes::{CauseId, Group};
+use crate::base::causes::{CauseGroup, CauseId};
 use crate::base::release::EtcdVersion;
 use crate::base::text::shell::quote;
-use crate::deployment::server_log::{Report, SlowMethod, StarterError, Time};
-use crate::deployment::{Installer, NEXT_VERSION_FLAG, Settings};
+use crate::deployment::server_log::{ServerLogReport, SlowMethod, StarterError, Time};
+use crate::deployment::{Installer, MemberSettings, NEXT_VERSION_FLAG};
 use crate::doctor::data::diagnosis::assess;
 use crate::doctor::data::misplaced::{is_unused, nested_data};
-use crate::doctor::repair::{Effect, Kind, Presence, Procedure, Repair, check};
-use crate::doctor::{Diagnosis, Finding, Start};
+use crate::doctor::repair::{MemberPresence, Procedure, Repair, StepEffect, StepKind, check};
+use crate::doctor::{Diagnosis, DoctorFinding, StartForecast};
 use crate::inspect::Opening;
 
 /// The inputs of a diagnosis. The directories and the version override the settings.
-pub(crate) struct Node<'a> {
-    pub(crate) settings: &'a Settings,
-    pub(crate) log: Option<&'a Report>,
+pub(crate) struct NodeEvidence<'a> {
+    pub(crate) settings: &'a MemberSettings,
+    pub(crate) log: Option<&'a ServerLogReport>,
     pub(crate) starter_errors: &'a [StarterError],
     /// `None` if no request was tried.
-    pub(crate) answer: Option<&'a Answer>,
+    pub(crate) answer: Option<&'a MemberAnswer>,
     pub(crate) lists_all_checks: bool,
     pub(crate) data_dir: Option<&'a Path>,
     /// The archive that `data_dir` was unpacked from.
@@ -58,8 +58,8 @@ pub(crate) struct NodeReport {
     pub(crate) running: bool,
     pub(crate) skipped: Vec<String>,
     pub(crate) cluster: Option<ClusterSummary>,
-    pub(crate) request: Request,
-    pub(crate) checks: Vec<Finding>,
+    pub(crate) request: RequestOutcome,
+    pub(crate) checks: Vec<DoctorFinding>,
     pub(crate) slow_requests: Vec<SlowMethod>,
     pub(crate) lock_holder: Option<Process>,
     /// What the member does, if that says more than whether it runs and answers.
@@ -78,7 +78,7 @@ pub(crate) struct NodeReport {
     pub(crate) lacks_quorum: bool,
 }
 
-pub(crate) fn diagnose_node(node: &Node<'_>) -> Diagnosis {
+pub(crate) fn diagnose_node(node: &NodeEvidence<'_>) -> Diagnosis {
     let settings = node.settings;
     let mut found = Findings {
         warnings: settings.warnings.clone(),
@@ -91,7 +91,7 @@ pub(crate) fn diagnose_node(node: &Node<'_>) -> Diagnosis {
         Err(reason) => Err(reason.clone()),
     };
     let directories = directories.as_ref().ok();
-    let member = Member::new(node, directories, &mut data, &mut found);
+    let member = ExaminedMember::new(node, directories, &mut data, &mut found);
 
     let stored = member.data().and_then(|data| data.required_version());
     let installed = installed_version(&member, stored);
@@ -125,7 +125,7 @@ pub(crate) fn diagnose_node(node: &Node<'_>) -> Diagnosis {
     if let Some(log) = &member.log {
         check_log(&member, log, &mut diagnosis, &mut found);
     }
-    if member.is_empty && !found.faults.iter().any(|fault| fault.is_logged_in(Group::Data)) {
+    if member.is_empty && !found.faults.iter().any(|fault| fault.is_logged_in(CauseGroup::Data)) {
         membership::check_empty(&member, &mut found);
     } else if !member.is_empty && !diagnosis.damaged {
         membership::check_replaced(&member, &mut found);
@@ -142,7 +142,7 @@ pub(crate) fn diagnose_node(node: &Node<'_>) -> Diagnosis {
     // The other checks have judged files that the restore has yet to replace.
     if let Some(fault) = member.data_dir.and_then(find_interrupted_restore) {
         found = Findings { faults: vec![fault], skipped: found.skipped, ..Findings::default() };
-        diagnosis.start = Start::Starts;
+        diagnosis.start = StartForecast::Starts;
         diagnosis.steps.clear();
     }
     diagnosis.node = Some(NodeReport {
@@ -171,7 +171,7 @@ pub(crate) fn diagnose_node(node: &Node<'_>) -> Diagnosis {
     diagnosis
 }
 
-fn condition(member: &Member<'_>, found: &Findings) -> Option<&'static str> {
+fn condition(member: &ExaminedMember<'_>, found: &Findings) -> Option<&'static str> {
     if runtime::is_paused(member.settings) {
         Some("is paused")
     } else if found.has_foreign_lock {
@@ -187,13 +187,16 @@ fn condition(member: &Member<'_>, found: &Findings) -> Option<&'static str> {
 
 /// Adds what the supervisor, the member's answer and the rest of the log say about the process.
 fn check_process(
-    node: &Node<'_>,
-    member: &Member<'_>,
+    node: &NodeEvidence<'_>,
+    member: &ExaminedMember<'_>,
     data: &Diagnosis,
     found: &mut Findings,
-) -> Request {
+) -> RequestOutcome {
     let has_cause = |found: &Findings| {
-        !found.faults.is_empty() || data.damaged || data.has_fault || data.start >= Start::Hangs
+        !found.faults.is_empty()
+            || data.damaged
+            || data.has_fault
+            || data.start >= StartForecast::Hangs
     };
     let is_explained = |found: &Findings| has_cause(found) || member.has_failed();
     supervisor::check_starter(member, node.starter_errors, is_explained(found), found);
@@ -209,7 +212,10 @@ fn check_process(
 }
 
 /// Returns the release that the member has now. `stored` is the one that its data requires.
-fn installed_version(member: &Member<'_>, stored: Option<EtcdVersion>) -> Option<EtcdVersion> {
+fn installed_version(
+    member: &ExaminedMember<'_>,
+    stored: Option<EtcdVersion>,
+) -> Option<EtcdVersion> {
     let settings = member.settings;
     if settings.version.is_some() {
         return settings.version;
@@ -223,7 +229,7 @@ fn installed_version(member: &Member<'_>, stored: Option<EtcdVersion>) -> Option
 }
 
 /// Returns the version of the last start, unless the data shows a later upgrade.
-fn logged_version(member: &Member<'_>, stored: Option<EtcdVersion>) -> Option<EtcdVersion> {
+fn logged_version(member: &ExaminedMember<'_>, stored: Option<EtcdVersion>) -> Option<EtcdVersion> {
     let log = member.log.as_ref()?;
     let version = EtcdVersion::parse(log.member.version.as_ref()?)?;
     let is_current = Some(version) >= stored || member.settings.accepts_next_version;
@@ -231,13 +237,13 @@ fn logged_version(member: &Member<'_>, stored: Option<EtcdVersion>) -> Option<Et
     (is_current || has_exited).then_some(version)
 }
 
-fn diagnose_data(member: &Member<'_>, version: Option<EtcdVersion>) -> Diagnosis {
+fn diagnose_data(member: &ExaminedMember<'_>, version: Option<EtcdVersion>) -> Diagnosis {
     let blank = Diagnosis::without_data(member.data_dir.unwrap_or(Path::new("")), version);
     if member.is_empty {
         return if member.has_peers() {
             blank
         } else {
-            Diagnosis { start: Start::Starts, ..blank }
+            Diagnosis { start: StartForecast::Starts, ..blank }
         };
     }
     if let Some(subject) = member.subject {
@@ -245,16 +251,21 @@ fn diagnose_data(member: &Member<'_>, version: Option<EtcdVersion>) -> Diagnosis
     }
     let is_ready =
         member.settings.state.as_ref().is_some_and(|state| state.failing_check.is_none());
-    let start = if is_ready && member.is_running() { Start::Starts } else { blank.start };
+    let start = if is_ready && member.is_running() { StartForecast::Starts } else { blank.start };
     Diagnosis { verdict: "unknown", risk: "Unknown.".to_owned(), start, ..blank }
 }
 
-fn check_log(member: &Member<'_>, log: &Log<'_>, data: &mut Diagnosis, found: &mut Findings) {
+fn check_log(
+    member: &ExaminedMember<'_>,
+    log: &Log<'_>,
+    data: &mut Diagnosis,
+    found: &mut Findings,
+) {
     if let Some(problem) = log.failure() {
         failure::check(member, log, problem, data, found);
     } else if !found.prevent_start()
         && !found.has(CauseId::UnreachablePeer)
-        && data.start < Start::Hangs
+        && data.start < StartForecast::Hangs
     {
         peers::check(member, log, found);
     }
@@ -263,9 +274,9 @@ fn check_log(member: &Member<'_>, log: &Log<'_>, data: &mut Diagnosis, found: &m
     found.warnings.extend(slowness::warnings(log, member.name, voters));
 }
 
-fn merge(member: &Member<'_>, mut found: Findings, diagnosis: &mut Diagnosis) {
+fn merge(member: &ExaminedMember<'_>, mut found: Findings, diagnosis: &mut Diagnosis) {
     found.faults.sort_by_key(|fault| (Reverse(fault.effect), fault.cause));
-    let worst = found.faults.first().map_or(Start::Starts, |fault| fault.effect);
+    let worst = found.faults.first().map_or(StartForecast::Starts, |fault| fault.effect);
     let repair = combine(member, &found.faults, diagnosis);
     let comes_first = repair.as_ref().is_some_and(|it| is_prerequisite(it, diagnosis));
     diagnosis.has_fault |= !found.faults.is_empty();
@@ -273,8 +284,11 @@ fn merge(member: &Member<'_>, mut found: Findings, diagnosis: &mut Diagnosis) {
     let at =
         if worst >= diagnosis.start && !is_blocked(diagnosis) { 0 } else { diagnosis.causes.len() };
     diagnosis.causes.splice(at..at, found.faults);
-    diagnosis.start =
-        diagnosis.start.max(if found.is_inconclusive { worst.max(Start::Unknown) } else { worst });
+    diagnosis.start = diagnosis.start.max(if found.is_inconclusive {
+        worst.max(StartForecast::Unknown)
+    } else {
+        worst
+    });
     let steps = std::mem::take(&mut diagnosis.steps);
     diagnosis.steps = match repair {
         Some(repair) if comes_first => repair.before_each(steps),
@@ -297,16 +311,21 @@ fn is_blocked(data: &Diagnosis) -> bool {
 
 /// Returns whether the data needs a repair of its own after that of the node.
 fn is_prerequisite(repair: &Procedure, data: &Diagnosis) -> bool {
-    !repair.is_complete && (data.damaged || data.start >= Start::Hangs)
+    !repair.is_complete && (data.damaged || data.start >= StartForecast::Hangs)
 }
 
 /// Joins the repairs into one procedure, because the procedures of a report are alternatives.
-fn combine(member: &Member<'_>, faults: &[Finding], data: &Diagnosis) -> Option<Procedure> {
-    let has_new_settings = faults.iter().any(|fault| !fault.is_logged_in(Group::KeepsSettings));
+fn combine(
+    member: &ExaminedMember<'_>,
+    faults: &[DoctorFinding],
+    data: &Diagnosis,
+) -> Option<Procedure> {
+    let has_new_settings =
+        faults.iter().any(|fault| !fault.is_logged_in(CauseGroup::KeepsSettings));
     // A start could change damaged files, or remove the other members.
-    let must_stay_down = faults
-        .iter()
-        .any(|it| it.is_logged_in(Group::Data) || it.cause == Some(CauseId::LeftoverForceFlag));
+    let must_stay_down = faults.iter().any(|it| {
+        it.is_logged_in(CauseGroup::Data) || it.cause == Some(CauseId::LeftoverForceFlag)
+    });
     let mut repairs: Vec<Procedure> = Vec::new();
     for repair in faults.iter().filter_map(|fault| fault.repair.clone()) {
         if !repairs.contains(&repair) {
@@ -328,10 +347,10 @@ fn combine(member: &Member<'_>, faults: &[Finding], data: &Diagnosis) -> Option<
     // Advice in sentences declares no effect, but a change to a running member can restart it.
     if !repair.is_complete
         && member.is_running()
-        && member.state.presence == Presence::Answers
-        && repair.steps().all(|part| part.kind != Kind::Backup)
+        && member.state.presence == MemberPresence::Answers
+        && repair.steps().all(|part| part.kind != StepKind::Backup)
     {
-        repair = member.connection().via_member(target.declare(Effect::Restart)).then(repair);
+        repair = member.connection().via_member(target.declare(StepEffect::Restart)).then(repair);
     }
     if repair.is_complete || is_prerequisite(&repair, data) {
         return Some(repair);

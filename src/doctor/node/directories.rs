@@ -4,20 +4,20 @@ use std::fs;
 use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
 
-use super::Node;
+use super::NodeEvidence;
 use super::findings::Findings;
 use crate::base::causes::CauseId;
 use crate::base::disk::OnDisk;
 use crate::base::text::shell::quote_path;
 use crate::deployment::logged_wal_dir;
 use crate::deployment::server_config::Flag;
-use crate::doctor::data::subject::{Subject, adjacent_wal};
+use crate::doctor::data::subject::{ExaminedInput, adjacent_wal};
 use crate::doctor::repair::{Procedure, linked_wal};
-use crate::doctor::{Finding, Start};
+use crate::doctor::{DoctorFinding, StartForecast};
 use crate::format::data_dir::layout;
 use crate::format::wal;
 use crate::maintain::Marker;
-use crate::recovery::Input;
+use crate::recovery::RecoveryInput;
 
 pub(super) struct Directories {
     pub(super) data: PathBuf,
@@ -36,7 +36,10 @@ impl Directories {
 }
 
 /// The error says why a directory is unknown.
-pub(super) fn locate_data(node: &Node<'_>, found: &mut Findings) -> Result<Directories, String> {
+pub(super) fn locate_data(
+    node: &NodeEvidence<'_>,
+    found: &mut Findings,
+) -> Result<Directories, String> {
     let settings = node.settings;
     let data = match node.data_dir {
         Some(path) => path.to_owned(),
@@ -53,7 +56,11 @@ pub(super) fn locate_data(node: &Node<'_>, found: &mut Findings) -> Result<Direc
 }
 
 /// Finds the WAL directory if no argument names it.
-fn locate_wal(node: &Node<'_>, data: &Path, found: &mut Findings) -> Result<PathBuf, String> {
+fn locate_wal(
+    node: &NodeEvidence<'_>,
+    data: &Path,
+    found: &mut Findings,
+) -> Result<PathBuf, String> {
     let settings = node.settings;
     let inside = settings.root.confine(&data.join(layout::WAL));
     let configured =
@@ -69,7 +76,7 @@ fn locate_wal(node: &Node<'_>, data: &Path, found: &mut Findings) -> Result<Path
              and move the WAL files there, or remove --wal-dir from {}.",
             settings.place()
         );
-        found.fault(CauseId::WrongWalDir, Start::Fails, text, Procedure::new(repair, []));
+        found.fault(CauseId::WrongWalDir, StartForecast::Fails, text, Procedure::new(repair, []));
         return Ok(inside);
     }
     if let Some(wal) = node.log.and_then(|log| logged_wal_dir(settings, log, data)) {
@@ -90,7 +97,7 @@ fn locate_wal(node: &Node<'_>, data: &Path, found: &mut Findings) -> Result<Path
 }
 
 /// Returns the fault of a data directory that a restore has left without a `member` directory.
-pub(super) fn find_interrupted_restore(data: &Path) -> Option<Finding> {
+pub(super) fn find_interrupted_restore(data: &Path) -> Option<DoctorFinding> {
     let [member, unfinished] = [layout::MEMBER, layout::UNFINISHED_MEMBER].map(|it| data.join(it));
     let mut command = "ekutl snapshot restore".to_owned();
     let mut action = "a restore";
@@ -102,18 +109,18 @@ pub(super) fn find_interrupted_restore(data: &Path) -> Option<Finding> {
             action = "the undo of a restore";
         }
         let evidence = format!("{} is the file that keeps etcd from starting", member.display());
-        (Start::Fails, evidence, "Run".to_owned())
+        (StartForecast::Fails, evidence, "Run".to_owned())
     } else if unfinished.is_dir() && is_absent(member) {
         let evidence = format!("etcd would ignore {}, and have no data", unfinished.display());
-        (Start::Unknown, evidence, format!("Remove {}, run", unfinished.display()))
+        (StartForecast::Unknown, evidence, format!("Remove {}, run", unfinished.display()))
     } else {
         return None;
     };
     let text = format!("{action} was interrupted, or is still running: {evidence}");
     let repair = format!("{first} the same `{command}` command again, and then start etcd.");
     let repair = Procedure::new(format!("Check that no restore is running. {repair}"), []);
-    let fault = Finding::fault(CauseId::InterruptedRestore, effect, text);
-    Some(Finding { repair: Some(repair.complete()), ..fault })
+    let fault = DoctorFinding::fault(CauseId::InterruptedRestore, effect, text);
+    Some(DoctorFinding { repair: Some(repair.complete()), ..fault })
 }
 
 /// Returns what to rule out before a member with a separate WAL directory counts as damaged.
@@ -140,10 +147,10 @@ fn may_have_segments(directory: &Path) -> bool {
 
 /// Returns `None` if etcd has not created its files.
 pub(super) fn read_data<'a>(
-    node: &Node<'a>,
+    node: &NodeEvidence<'a>,
     path: &'a Path,
     wal_dir: Option<&'a Path>,
-) -> Result<Option<Subject<'a>>, String> {
+) -> Result<Option<ExaminedInput<'a>>, String> {
     let [member, snap] = [layout::MEMBER, layout::SNAP].map(|name| path.join(name));
     let wal = wal_dir.map_or_else(|| member.join(layout::WAL_NAME), Path::to_owned);
     // The readers of the data would follow a link on this machine.
@@ -173,8 +180,10 @@ pub(super) fn read_data<'a>(
             None => Ok(None),
         };
     }
-    let input = Input { path, wal_dir, opening: node.opening };
-    Subject::read(input, node.archive, node.settings).map(Some).map_err(|error| error.to_string())
+    let input = RecoveryInput { path, wal_dir, opening: node.opening };
+    ExaminedInput::read(input, node.archive, node.settings)
+        .map(Some)
+        .map_err(|error| error.to_string())
 }
 
 fn readable_entries(directory: PathBuf) -> impl Iterator<Item = PathBuf> {

@@ -9,20 +9,20 @@ use std::path::{Path, PathBuf};
 
 use super::findings::Findings;
 use super::log::{Log, cite, on};
-use super::member::Member;
+use super::member::ExaminedMember;
 use super::membership::{correct_initial_cluster, recover_lost_data, replace, restore};
-use crate::base::causes::{CauseId, Group};
+use crate::base::causes::{CauseGroup, CauseId};
 use crate::base::release::EtcdVersion;
-use crate::deployment::server_log::{Phase, Problem, Time};
+use crate::deployment::server_log::{LogProblem, ProblemPhase, Time};
 use crate::deployment::{Installer, is_of_another_etcd};
-use crate::doctor::repair::{Deployment, Plan, Procedure, finish_join};
-use crate::doctor::{Diagnosis, Start};
+use crate::doctor::repair::{Deployment, Procedure, RepairPlan, finish_join};
+use crate::doctor::{Diagnosis, StartForecast};
 
 /// `data` is the diagnosis of the data directory alone.
 pub(super) fn check(
-    member: &Member<'_>,
+    member: &ExaminedMember<'_>,
     log: &Log<'_>,
-    failure: &Problem,
+    failure: &LogProblem,
     data: &mut Diagnosis,
     found: &mut Findings,
 ) {
@@ -30,12 +30,12 @@ pub(super) fn check(
     let kind = failure.kind;
     let is_foreign = is_of_another_etcd(member.settings, log.report);
     let name = if is_foreign { &log.member.name } else { member.name };
-    let failed_to_start = failure.phase == Phase::FailedStart;
+    let failed_to_start = failure.phase == ProblemPhase::FailedStart;
     let event = if failed_to_start { "failed to start" } else { "exited" };
-    let mut effect = if !is_foreign && (failed_to_start || kind.is_in(Group::Data)) {
-        Start::Fails
+    let mut effect = if !is_foreign && (failed_to_start || kind.is_in(CauseGroup::Data)) {
+        StartForecast::Fails
     } else {
-        Start::Unknown
+        StartForecast::Unknown
     };
     let event = format!("{name} {event}{}", on(failure.span.last));
     let evidence = format!("; {event} {}", cite(failure));
@@ -85,7 +85,7 @@ pub(super) fn check(
     }
     let (meaning, mut repair) =
         if kind == StorageError && looks_sound && error.contains("read-only") {
-            effect = Start::Unknown;
+            effect = StartForecast::Unknown;
             ("the file system was read-only for etcd", allow_writes(member))
         } else {
             advise(member, failure, found)
@@ -94,26 +94,26 @@ pub(super) fn check(
         let retry = "The configuration has changed since that failure. If that was the repair, start \
             etcd and skip the rest.";
         repair = Procedure::note(retry).then(repair);
-        if !kind.is_in(Group::Data) {
-            effect = Start::Unknown;
+        if !kind.is_in(CauseGroup::Data) {
+            effect = StartForecast::Unknown;
         }
     }
     found.fault(kind, effect, format!("{event}: {meaning} {}", cite(failure)), repair);
 }
 
 /// Returns whether the diagnosis of the data has already found the cause of a failure.
-fn is_shown_by_data(member: &Member<'_>, kind: CauseId, data: &Diagnosis) -> bool {
+fn is_shown_by_data(member: &ExaminedMember<'_>, kind: CauseId, data: &Diagnosis) -> bool {
     if kind == CauseId::RemovedMember {
         return member.data().is_some_and(|data| data.removal().is_some());
     }
-    (kind.is_in(Group::Data) || kind.is_in(Group::Version))
-        && (data.damaged || data.has_fault || data.start >= Start::Hangs)
+    (kind.is_in(CauseGroup::Data) || kind.is_in(CauseGroup::Version))
+        && (data.damaged || data.has_fault || data.start >= StartForecast::Hangs)
 }
 
 /// Returns what a failure means for this member, and its repair.
 fn advise(
-    member: &Member<'_>,
-    failure: &Problem,
+    member: &ExaminedMember<'_>,
+    failure: &LogProblem,
     found: &mut Findings,
 ) -> (&'static str, Procedure) {
     use CauseId::*;
@@ -127,8 +127,8 @@ fn advise(
             (failure.meaning, replace(member, kind))
         }
         WrongVersion if member.is_empty && member.has_peers() => {
-            let join = finish_join(&member.for_repair()).unwrap_or_else(Plan::empty);
-            let plan = Plan::manual(failure.next_step).then(join);
+            let join = finish_join(&member.for_repair()).unwrap_or_else(RepairPlan::empty);
+            let plan = RepairPlan::manual(failure.next_step).then(join);
             (failure.meaning, member.connection().via_peers(plan))
         }
         WrongInitialCluster => (failure.meaning, correct_initial_cluster(member)),
@@ -146,8 +146,12 @@ fn advise(
 }
 
 /// Returns the repair of a failure that has no advice of its own.
-fn general_repair(member: &Member<'_>, failure: &Problem, found: &mut Findings) -> Procedure {
-    let is_damage = failure.kind.is_in(Group::Damage);
+fn general_repair(
+    member: &ExaminedMember<'_>,
+    failure: &LogProblem,
+    found: &mut Findings,
+) -> Procedure {
+    let is_damage = failure.kind.is_in(CauseGroup::Damage);
     // The data of a Pod cannot be read, so its log is the only evidence.
     if is_damage && member.subject.is_none() && member.settings.workload.is_some() {
         return recover_unread(member, found);
@@ -164,7 +168,7 @@ fn general_repair(member: &Member<'_>, failure: &Problem, found: &mut Findings) 
 }
 
 /// Advises on a directory that was read-only for etcd, and is writable for the doctor.
-fn allow_writes(member: &Member<'_>) -> Procedure {
+fn allow_writes(member: &ExaminedMember<'_>) -> Procedure {
     let separate_wal = member
         .wal_dir
         .as_deref()
@@ -180,7 +184,7 @@ fn allow_writes(member: &Member<'_>) -> Procedure {
         .then(Procedure::new(text, []))
 }
 
-fn recover_unread(member: &Member<'_>, found: &mut Findings) -> Procedure {
+fn recover_unread(member: &ExaminedMember<'_>, found: &mut Findings) -> Procedure {
     let is_stateful_set = matches!(member.for_repair().site.deployment, Deployment::StatefulSet(_));
     // The template of a StatefulSet that was scaled down still lists the old members.
     if is_stateful_set && member.has_peers() && member.settings.peers.is_empty() {
@@ -202,7 +206,7 @@ fn recover_unread(member: &Member<'_>, found: &mut Findings) -> Procedure {
 
 /// A panic gets the time of the record before it, and its process can write the WAL in between. The
 /// last change of the log file is then the only upper limit.
-fn latest_time(failure: &Problem) -> Time {
+fn latest_time(failure: &LogProblem) -> Time {
     let logged = failure.span.last;
     let is_undated = failure.detail.as_ref().is_some_and(|detail| detail.starts_with("panic: "));
     if is_undated && let Ok(metadata) = Path::new(&*failure.span.file).metadata() {
@@ -215,9 +219,9 @@ fn latest_time(failure: &Problem) -> Time {
 
 /// Returns whether the files prove that the cause of a failure no longer exists.
 fn is_gone(
-    member: &Member<'_>,
+    member: &ExaminedMember<'_>,
     log: &Log<'_>,
-    failure: &Problem,
+    failure: &LogProblem,
     data: &Diagnosis,
     found: &Findings,
 ) -> bool {
@@ -253,9 +257,9 @@ fn is_gone(
                 error.contains("conflicting environment") && settings.files.iter().any(has_changed)
             }
         },
-        kind if kind.is_in(Group::Version) => has_left_failed_version(member, log),
+        kind if kind.is_in(CauseGroup::Version) => has_left_failed_version(member, log),
         // The damaged files were removed or replaced. The caller has found no damage in new ones.
-        kind if kind.is_in(Group::Damage) => {
+        kind if kind.is_in(CauseGroup::Damage) => {
             member.is_empty || (has_new_wal && !data.is_inconclusive)
         }
         // etcd makes these checks only when it starts without data.
@@ -266,7 +270,7 @@ fn is_gone(
 }
 
 /// Returns whether a file that matters for a denial or an unusable certificate has changed since.
-fn may_be_repaired(member: &Member<'_>, failure: &Problem) -> bool {
+fn may_be_repaired(member: &ExaminedMember<'_>, failure: &LogProblem) -> bool {
     let has_changed = |file: &Path| member.has_changed(file, failure.span.last);
     match failure.kind {
         CauseId::PermissionDenied => {
@@ -283,7 +287,7 @@ fn may_be_repaired(member: &Member<'_>, failure: &Problem) -> bool {
 
 /// Returns whether `path` or its parent has changed after `time`, or the owner or the mode of a
 /// directory on the way to it.
-fn may_have_new_access(member: &Member<'_>, path: &Path, time: Time) -> bool {
+fn may_have_new_access(member: &ExaminedMember<'_>, path: &Path, time: Time) -> bool {
     if path.ancestors().take(2).any(|file| member.has_changed(file, time)) {
         return true;
     }
@@ -301,7 +305,7 @@ fn has_new_attributes(directory: Metadata) -> bool {
 
 /// Returns whether the doctor's check of the certificates would find the logged error. etcd can
 /// reject a file that the doctor accepts, and a sandbox can hide a file from it.
-fn is_checked(member: &Member<'_>, failure: &Problem) -> bool {
+fn is_checked(member: &ExaminedMember<'_>, failure: &LogProblem) -> bool {
     let error = failure.detail.as_deref().unwrap_or_default();
     if error.contains("no such file") {
         let files = member.tls_files();
@@ -314,7 +318,7 @@ fn is_checked(member: &Member<'_>, failure: &Problem) -> bool {
 
 /// Returns whether a change of version failed, and the image now has another one. Whether that
 /// one can start is a separate check, which needs readable data.
-fn has_left_failed_version(member: &Member<'_>, log: &Log<'_>) -> bool {
+fn has_left_failed_version(member: &ExaminedMember<'_>, log: &Log<'_>) -> bool {
     let failed = log.member.version.as_deref().and_then(EtcdVersion::parse);
     let (Some(failed), Some(image)) = (failed, member.settings.version) else { return false };
     let stored = member.data().map(|data| data.written_by().minor());
@@ -322,7 +326,7 @@ fn has_left_failed_version(member: &Member<'_>, log: &Log<'_>) -> bool {
 }
 
 /// Returns whether the member no longer has the WAL with which the cluster rejected it.
-fn has_other_wal(member: &Member<'_>, log: &Log<'_>, cause: CauseId, error: &str) -> bool {
+fn has_other_wal(member: &ExaminedMember<'_>, log: &Log<'_>, cause: CauseId, error: &str) -> bool {
     let Some(writer) = member.data().and_then(|data| data.wal.writer) else {
         // A start with the old flags writes a new WAL under the removed ID.
         return cause == CauseId::RemovedMember && member.is_empty && member.wal_files().is_empty();

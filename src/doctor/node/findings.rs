@@ -2,14 +2,14 @@
 
 use super::log::cite;
 use crate::base::causes::CauseId;
-use crate::deployment::server_log::Problem;
+use crate::deployment::server_log::LogProblem;
 use crate::doctor::repair::Procedure;
-use crate::doctor::{Finding, Start};
+use crate::doctor::{DoctorFinding, StartForecast};
 
 #[derive(Default)]
 pub(super) struct Findings {
     /// A fault has no repair if the advice for the data is its repair.
-    pub(super) faults: Vec<Finding>,
+    pub(super) faults: Vec<DoctorFinding>,
     /// What to do if the repairs of the faults are impossible.
     pub(super) last_resort: Option<Procedure>,
     pub(super) warnings: Vec<String>,
@@ -35,13 +35,13 @@ impl Findings {
     pub(super) fn fault(
         &mut self,
         cause: CauseId,
-        effect: Start,
+        effect: StartForecast,
         text: String,
         repair: impl Into<Option<Procedure>>,
     ) {
         if self.faults.iter().all(|fault| fault.message != text) {
-            let fault = Finding::fault(cause, effect, text);
-            self.faults.push(Finding { repair: repair.into(), ..fault });
+            let fault = DoctorFinding::fault(cause, effect, text);
+            self.faults.push(DoctorFinding { repair: repair.into(), ..fault });
         }
     }
 
@@ -51,20 +51,20 @@ impl Findings {
     }
 
     /// Quotes `problem` as the evidence for a fault, so that it is not also reported alone.
-    pub(super) fn cite(&mut self, problem: &Problem) -> String {
+    pub(super) fn cite(&mut self, problem: &LogProblem) -> String {
         self.cited.push(place(problem));
         cite(problem)
     }
 
-    pub(super) fn has_cited(&self, problem: &Problem) -> bool {
+    pub(super) fn has_cited(&self, problem: &LogProblem) -> bool {
         self.cited.contains(&place(problem))
     }
 
     pub(super) fn prevent_start(&self) -> bool {
-        self.faults.iter().any(|fault| fault.effect >= Start::Hangs)
+        self.faults.iter().any(|fault| fault.effect >= StartForecast::Hangs)
     }
 }
 
-fn place(problem: &Problem) -> (String, u64) {
+fn place(problem: &LogProblem) -> (String, u64) {
     (problem.span.file.to_string(), problem.span.line)
 }

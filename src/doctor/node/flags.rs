@@ -1,14 +1,16 @@
 //! Checks the settings that etcd rejects, and those that must not be left behind.
 
 use super::findings::Findings;
-use super::member::Member;
+use super::member::ExaminedMember;
 use crate::base::causes::CauseId;
 use crate::base::release::{EtcdVersion, RELEASED};
 use crate::deployment::server_config::Flag;
-use crate::deployment::server_config::file_keys::Mismatch;
+use crate::deployment::server_config::file_keys::TypeMismatch;
 use crate::deployment::server_config::legacy::{first_release, newer_log_level};
-use crate::deployment::{Fate, Installer, NEXT_VERSION_FLAG, Obsolete, Rejection, Successor};
-use crate::doctor::Start;
+use crate::deployment::{
+    Fate, Installer, NEXT_VERSION_FLAG, Obsolete, RejectedSetting, SuccessorSetting,
+};
+use crate::doctor::StartForecast;
 use crate::doctor::repair::Procedure;
 
 /// What one setting means for the next start.
@@ -31,7 +33,7 @@ enum Verdict {
 
 /// A member, and the etcd that its next start uses.
 pub(super) struct NextStart<'a> {
-    pub(super) member: &'a Member<'a>,
+    pub(super) member: &'a ExaminedMember<'a>,
     pub(super) version: Option<EtcdVersion>,
     /// Otherwise, the next start can use a newer etcd than `version`.
     pub(super) is_exact: bool,
@@ -50,7 +52,7 @@ pub(super) fn check(start: &NextStart<'_>, found: &mut Findings) {
             Some(Verdict::Rejected { text, .. } | Verdict::RejectedLater { text, .. })
                 if start.must_wait(setting) =>
             {
-                found.fault(CauseId::InvalidSettings, Start::Fails, text, None);
+                found.fault(CauseId::InvalidSettings, StartForecast::Fails, text, None);
             }
             verdict => verdicts.extend(verdict),
         }
@@ -61,7 +63,7 @@ pub(super) fn check(start: &NextStart<'_>, found: &mut Findings) {
         match verdict {
             Verdict::Rejected { text, repair } => {
                 let repair = Procedure::new(format!("In {}, {repair}.", settings.all_places()), []);
-                found.fault(CauseId::InvalidSettings, Start::Fails, text, repair);
+                found.fault(CauseId::InvalidSettings, StartForecast::Fails, text, repair);
             }
             Verdict::RejectedLater { text, repair, minor } => {
                 let repair = format!(
@@ -70,7 +72,7 @@ pub(super) fn check(start: &NextStart<'_>, found: &mut Findings) {
                 );
                 found.fault(
                     CauseId::InvalidSettings,
-                    Start::Fails,
+                    StartForecast::Fails,
                     text,
                     Procedure::new(repair, []),
                 );
@@ -123,7 +125,7 @@ impl NextStart<'_> {
         };
         let text = format!("{} no longer accepts {old}", self.etcd());
         let (repair, since) = match successor {
-            Some(Successor { text, since }) => (format!("replace {old} with {text}"), since),
+            Some(SuccessorSetting { text, since }) => (format!("replace {old} with {text}"), since),
             None if setting.name == NEXT_VERSION_FLAG => (format!("remove {old}"), minor),
             None => (format!("remove {old}"), 0),
         };
@@ -136,17 +138,19 @@ impl NextStart<'_> {
     }
 
     /// Returns `None` if the rejection does not apply to this start.
-    fn judge(&self, rejection: &Rejection) -> Option<Verdict> {
+    fn judge(&self, rejection: &RejectedSetting) -> Option<Verdict> {
         let member = self.member;
         Some(match rejection {
-            Rejection::Undefined { flag, similar } => return self.judge_undefined(flag, *similar),
-            Rejection::FileKey(mismatch) => return self.judge_file_key(mismatch),
-            Rejection::TooNew(flag) if self.is_exact && self.minor() < Some(6) => reject(
+            RejectedSetting::Undefined { flag, similar } => {
+                return self.judge_undefined(flag, *similar);
+            }
+            RejectedSetting::FileKey(mismatch) => return self.judge_file_key(mismatch),
+            RejectedSetting::TooNew(flag) if self.is_exact && self.minor() < Some(6) => reject(
                 format!("{} has no flag --{flag}, which needs 3.6", self.etcd()),
                 format!("remove --{flag}"),
             ),
-            Rejection::TooNew(_) => return None,
-            Rejection::EmptyPeerSection => {
+            RejectedSetting::TooNew(_) => return None,
+            RejectedSetting::EmptyPeerSection => {
                 let text = "the section peer-transport-security is empty, so etcd 3.6 and later \
                             do not start";
                 if self.minor() >= Some(6) {
@@ -155,14 +159,14 @@ impl NextStart<'_> {
                     Verdict::Warning(text.to_owned())
                 }
             }
-            Rejection::Conflict { flag, variable } => reject(
+            RejectedSetting::Conflict { flag, variable } => reject(
                 format!("both --{flag} and {variable} are set, which etcd rejects"),
                 format!(
                     "remove either --{flag} or {variable}, and keep the value that etcd last ran \
                      with"
                 ),
             ),
-            Rejection::Invalid { flag, source, expected }
+            RejectedSetting::Invalid { flag, source, expected }
                 if may_ignore(*flag, member, self.version) =>
             {
                 let (minor, patch) = first_release(*flag);
@@ -170,25 +174,25 @@ impl NextStart<'_> {
                     "{source} must be {expected}, or etcd 3.{minor}.{patch} and later do not start"
                 ))
             }
-            Rejection::Invalid { source, expected, .. } => {
+            RejectedSetting::Invalid { source, expected, .. } => {
                 reject(format!("{source} must be {expected}"), format!("correct {source}"))
             }
             // A running etcd, or one that has served since the last edit, got the flag from elsewhere.
-            Rejection::Incomplete { .. }
+            RejectedSetting::Incomplete { .. }
                 if member.is_running() || member.has_served_as_configured() =>
             {
                 return None;
             }
-            Rejection::Incomplete { missing, rule } => Verdict::Inconclusive(format!(
+            RejectedSetting::Incomplete { missing, rule } => Verdict::Inconclusive(format!(
                 "{rule}, so etcd does not start unless a flag or a script sets --{missing}; \
                  the doctor read only {}",
                 member.settings.all_places()
             )),
-            Rejection::Stray(position) => reject(
+            RejectedSetting::Stray(position) => reject(
                 format!("argument {position} of etcd's command line is not a valid flag"),
                 "write that argument as --NAME=VALUE",
             ),
-            Rejection::MissingFile(file) => reject(
+            RejectedSetting::MissingFile(file) => reject(
                 format!("the configuration needs {}, which does not exist", file.display()),
                 "correct that path, or restore the file",
             ),
@@ -207,8 +211,8 @@ impl NextStart<'_> {
         Some(reject(format!("etcd has no flag --{flag}"), repair))
     }
 
-    fn judge_file_key(&self, mismatch: &Mismatch) -> Option<Verdict> {
-        let Mismatch { key, expected, releases } = mismatch;
+    fn judge_file_key(&self, mismatch: &TypeMismatch) -> Option<Verdict> {
+        let TypeMismatch { key, expected, releases } = mismatch;
         let warning = format!("{key} {}", mismatch.explain());
         Some(match releases.contain(self.version) {
             Some(true) => reject(format!("{key} must be {expected}"), format!("correct {key}")),
@@ -241,14 +245,14 @@ impl NextStart<'_> {
 
 /// Returns whether `version` may be too old to read a flag's variable or YAML key. No version
 /// ignores an argument.
-fn may_ignore(flag: Flag, member: &Member<'_>, version: Option<EtcdVersion>) -> bool {
+fn may_ignore(flag: Flag, member: &ExaminedMember<'_>, version: Option<EtcdVersion>) -> bool {
     let oldest = |it: EtcdVersion| (it.minor(), it.patch().unwrap_or(0));
     version.is_some_and(|it| oldest(it) < first_release(flag))
         && !member.settings.has_argument(flag.name())
 }
 
-fn check_forced_cluster(member: &Member<'_>, found: &mut Findings) {
-    let Member { name, settings, .. } = member;
+fn check_forced_cluster(member: &ExaminedMember<'_>, found: &mut Findings) {
+    let ExaminedMember { name, settings, .. } = member;
     let is_regenerated = settings.installer.and_then(Installer::supervisor).is_some();
     if !settings.is_on(Flag::ForceNewCluster) || is_regenerated {
         return;
@@ -261,7 +265,12 @@ fn check_forced_cluster(member: &Member<'_>, found: &mut Findings) {
             "Unless the others are lost for good, remove that setting from {place} before the \
              next start."
         );
-        found.fault(CauseId::LeftoverForceFlag, Start::Starts, text, Procedure::new(repair, []));
+        found.fault(
+            CauseId::LeftoverForceFlag,
+            StartForecast::Starts,
+            text,
+            Procedure::new(repair, []),
+        );
     } else {
         found.warnings.push(format!(
             "{text}; remove it from {place}, and if former members still run, check for a split \

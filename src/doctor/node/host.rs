@@ -7,12 +7,12 @@ use rustix::fs::{StatVfsMountFlags, statvfs};
 
 use super::access;
 use super::findings::Findings;
-use super::member::Member;
+use super::member::ExaminedMember;
 use crate::base::causes::CauseId;
 use crate::base::os::procfs;
 use crate::base::text::shell::quote_path;
 use crate::base::text::size::humanize;
-use crate::doctor::Start;
+use crate::doctor::StartForecast;
 use crate::doctor::repair::Procedure;
 use crate::format::data_dir::layout;
 use crate::format::snap::FileKind;
@@ -21,7 +21,7 @@ use crate::format::wal::SEGMENT_BYTES;
 /// bbolt grows a large database by this much at a time.
 const GROWTH_BYTES: u64 = 16 << 20;
 
-pub(super) fn check(member: &Member<'_>, found: &mut Findings) {
+pub(super) fn check(member: &ExaminedMember<'_>, found: &mut Findings) {
     let owner = member.data_dir.and_then(|it| it.metadata().ok()).map(|it| it.uid());
     let user = member.settings.user_id.or(owner);
     if let Some(data_dir) = member.data_dir {
@@ -32,7 +32,12 @@ pub(super) fn check(member: &Member<'_>, found: &mut Findings) {
     }
 }
 
-fn check_file_systems(member: &Member<'_>, data_dir: &Path, is_root: bool, found: &mut Findings) {
+fn check_file_systems(
+    member: &ExaminedMember<'_>,
+    data_dir: &Path,
+    is_root: bool,
+    found: &mut Findings,
+) {
     let directories = [Some(data_dir), member.wal_dir.as_deref()].into_iter().flatten();
     let mut mounts: Vec<_> = directories.filter_map(mount_point).collect();
     mounts.dedup();
@@ -59,7 +64,12 @@ fn mount_point(path: &Path) -> Option<PathBuf> {
     path.ancestors().take_while(is_same).last().map(Path::to_owned)
 }
 
-fn check_file_system(member: &Member<'_>, mount: &Path, is_root: bool, found: &mut Findings) {
+fn check_file_system(
+    member: &ExaminedMember<'_>,
+    mount: &Path,
+    is_root: bool,
+    found: &mut Findings,
+) {
     let Ok(stats) = statvfs(mount) else { return };
     let subject = format!("the file system of {}'s data ({})", member.name, mount.display());
     // The doctor and etcd can have different mounts of one file system.
@@ -81,7 +91,12 @@ fn check_file_system(member: &Member<'_>, mount: &Path, is_root: bool, found: &m
              make it writable.",
             [format!("mount -o remount,rw {quoted}")],
         );
-        found.fault(CauseId::StorageError, Start::Fails, format!("{subject} is read-only"), repair);
+        found.fault(
+            CauseId::StorageError,
+            StartForecast::Fails,
+            format!("{subject} is read-only"),
+            repair,
+        );
     } else if lacks_inodes || (is_low && (!has_next_segment || free < GROWTH_BYTES)) {
         let (state, unit) = if lacks_inodes {
             ("it has no free inode".to_owned(), "--inodes")
@@ -109,7 +124,7 @@ fn check_file_system(member: &Member<'_>, mount: &Path, is_root: bool, found: &m
             [format!("du -x {unit} {quoted} | sort -rh | head -20")],
         ));
         let is_exhausted = (free == 0 || lacks_inodes) && reclaimable == 0;
-        let effect = if is_exhausted { Start::Fails } else { Start::Unknown };
+        let effect = if is_exhausted { StartForecast::Fails } else { StartForecast::Unknown };
         found.fault(CauseId::DiskFull, effect, format!("{subject} is full: {state}"), repair);
     } else {
         if is_low {
@@ -130,7 +145,7 @@ fn check_file_system(member: &Member<'_>, mount: &Path, is_root: bool, found: &m
 
 /// Returns the space that unfinished defragmentations take at `mount`. etcd keeps the partial copy
 /// after a failure. Versions before 3.7 delete it at their next start.
-fn defrag_copy_bytes(member: &Member<'_>, mount: &Path) -> u64 {
+fn defrag_copy_bytes(member: &ExaminedMember<'_>, mount: &Path) -> u64 {
     let root = &member.settings.root;
     let snap = member.data_dir.map(|it| root.confine(&it.join(layout::SNAP)));
     snap.iter()

@@ -4,9 +4,9 @@ use std::collections::BTreeSet;
 
 use serde::Serialize;
 
-use super::answer::{Answer, Reply};
+use super::answer::{MemberAnswer, MemberReply};
 use super::findings::Findings;
-use super::member::Member;
+use super::member::ExaminedMember;
 
 #[derive(Debug, Serialize)]
 pub(crate) struct ClusterSummary {
@@ -15,7 +15,10 @@ pub(crate) struct ClusterSummary {
     pub(crate) revision: Option<i64>,
 }
 
-pub(super) fn summarize(member: &Member<'_>, answer: Option<&Answer>) -> Option<ClusterSummary> {
+pub(super) fn summarize(
+    member: &ExaminedMember<'_>,
+    answer: Option<&MemberAnswer>,
+) -> Option<ClusterSummary> {
     match (member.data(), answer.map(|it| &it.reply)) {
         (Some(data), _) => {
             let facts = if data.has_all_rows() { data.report.database.as_ref() } else { None };
@@ -27,7 +30,7 @@ pub(super) fn summarize(member: &Member<'_>, answer: Option<&Answer>) -> Option<
                 revision: facts.map(|_| data.revision()),
             })
         }
-        (None, Some(Reply::Status { members, revision, .. })) if !member.is_empty => {
+        (None, Some(MemberReply::Status { members, revision, .. })) if !member.is_empty => {
             Some(ClusterSummary {
                 members: members.clone(),
                 keys: (*revision == 1).then_some(0),
@@ -38,8 +41,8 @@ pub(super) fn summarize(member: &Member<'_>, answer: Option<&Answer>) -> Option<
     }
 }
 
-pub(super) fn check(member: &Member<'_>, summary: &ClusterSummary, found: &mut Findings) {
-    let Member { name, settings, .. } = member;
+pub(super) fn check(member: &ExaminedMember<'_>, summary: &ClusterSummary, found: &mut Findings) {
+    let ExaminedMember { name, settings, .. } = member;
     let is_kubernetes = settings.installer.is_some_and(|it| !it.client_certificates().is_empty());
     if is_kubernetes && summary.keys == Some(0) {
         found.warnings.push(format!(

@@ -6,18 +6,22 @@
 use std::net::{SocketAddr, ToSocketAddrs as _, UdpSocket};
 
 use super::findings::Findings;
-use super::member::Member;
+use super::member::ExaminedMember;
 use super::membership::may_serve;
-use super::{Answer, Reply, open_files};
+use super::{MemberAnswer, MemberReply, open_files};
 use crate::base::causes::CauseId;
 use crate::base::excerpt::Url;
 use crate::base::text::host::is_loopback;
 use crate::client::{Cause, Endpoint};
 use crate::deployment::server_config::Flag;
-use crate::doctor::Start;
+use crate::doctor::StartForecast;
 use crate::doctor::repair::Procedure;
 
-pub(super) fn check(member: &Member<'_>, answer: Option<&Answer>, found: &mut Findings) {
+pub(super) fn check(
+    member: &ExaminedMember<'_>,
+    answer: Option<&MemberAnswer>,
+    found: &mut Findings,
+) {
     let faults_before = found.faults.len();
     if let Some(answer) = answer
         && member.is_running()
@@ -28,7 +32,7 @@ pub(super) fn check(member: &Member<'_>, answer: Option<&Answer>, found: &mut Fi
     }
     // An answer at the advertised URL shows that a proxy serves it.
     let is_served = answer.is_some_and(|it| {
-        matches!(it.reply, Reply::Status { .. })
+        matches!(it.reply, MemberReply::Status { .. })
             && it.checks.iter().all(|check| check.cause != Some(CauseId::WrongClientUrl))
     });
     if found.faults.len() == faults_before && !is_served && listens_only_on_loopback(member) {
@@ -40,7 +44,7 @@ pub(super) fn check(member: &Member<'_>, answer: Option<&Answer>, found: &mut Fi
     }
 }
 
-fn listens_only_on_loopback(member: &Member<'_>) -> bool {
+fn listens_only_on_loopback(member: &ExaminedMember<'_>) -> bool {
     let settings = member.settings;
     let flag = Flag::ListenClientUrls;
     // The default is localhost.
@@ -48,14 +52,14 @@ fn listens_only_on_loopback(member: &Member<'_>) -> bool {
     is_known && settings.urls(flag).iter().all(|url| is_loopback(&Endpoint::of(url).name))
 }
 
-fn describe_loopback(member: &Member<'_>, url: &Url) -> String {
+fn describe_loopback(member: &ExaminedMember<'_>, url: &Url) -> String {
     format!(
         "{} advertises {url}, but --listen-client-urls has only loopback addresses",
         member.name
     )
 }
 
-fn check_failed_url(member: &Member<'_>, url: &Url, cause: &Cause, found: &mut Findings) {
+fn check_failed_url(member: &ExaminedMember<'_>, url: &Url, cause: &Cause, found: &mut Findings) {
     if is_on_this_host(url) {
         if matches!(
             cause,
@@ -71,7 +75,7 @@ fn check_failed_url(member: &Member<'_>, url: &Url, cause: &Cause, found: &mut F
 }
 
 /// Returns whether the settings explain a refusal. Otherwise, they can be newer than the process.
-fn lacks_listener(member: &Member<'_>, url: &Url) -> bool {
+fn lacks_listener(member: &ExaminedMember<'_>, url: &Url) -> bool {
     // In a container, a loopback URL can mean a port that its host forwards.
     if Endpoint::of(url).is_local() {
         return false;
@@ -84,7 +88,7 @@ fn lacks_listener(member: &Member<'_>, url: &Url) -> bool {
     settings.is_known(flag) && !settings.urls(flag).iter().any(|listener| may_serve(listener, url))
 }
 
-fn report_refusal(member: &Member<'_>, url: &Url, found: &mut Findings) {
+fn report_refusal(member: &ExaminedMember<'_>, url: &Url, found: &mut Findings) {
     let text = if listens_only_on_loopback(member) {
         describe_loopback(member, url)
     } else {
@@ -97,10 +101,10 @@ fn report_refusal(member: &Member<'_>, url: &Url, found: &mut Findings) {
         member.settings.place()
     );
     let text = format!("{text}, so every remote client is refused");
-    found.fault(CauseId::WrongClientUrl, Start::Starts, text, Procedure::new(repair, []));
+    found.fault(CauseId::WrongClientUrl, StartForecast::Starts, text, Procedure::new(repair, []));
 }
 
-fn report_silence(member: &Member<'_>, url: &Url, cause: &Cause, found: &mut Findings) {
+fn report_silence(member: &ExaminedMember<'_>, url: &Url, cause: &Cause, found: &mut Findings) {
     let mut text = format!("{} does not answer at its advertised URL {url}: {cause}", member.name);
     let repair = match open_files::near_limit(member) {
         Some(files) => {
@@ -114,7 +118,7 @@ fn report_silence(member: &Member<'_>, url: &Url, cause: &Cause, found: &mut Fin
         }
     };
     let repair = Procedure::new(format!("{repair} Then run the doctor again."), []).complete();
-    found.fault(CauseId::NoAnswer, Start::Starts, text, repair);
+    found.fault(CauseId::NoAnswer, StartForecast::Starts, text, repair);
 }
 
 /// Returns whether all addresses of the URL belong to this machine.

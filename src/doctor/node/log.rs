@@ -5,11 +5,13 @@
 
 use std::time::{Duration, UNIX_EPOCH};
 
-use super::Reply;
+use super::MemberReply;
 use crate::base::calendar::utc_minute;
-use crate::base::causes::{CauseId, Group};
-use crate::deployment::server_log::{self, Phase, Problem, Report, Span, Time};
-use crate::doctor::data::evidence::Evidence;
+use crate::base::causes::{CauseGroup, CauseId};
+use crate::deployment::server_log::{
+    self, LogProblem, LogSpan, ProblemPhase, ServerLogReport, Time,
+};
+use crate::doctor::data::evidence::DataEvidence;
 use crate::doctor::repair::QuorumView;
 
 /// etcd repeats the record of a lasting problem every few seconds.
@@ -19,8 +21,8 @@ const CURRENT: Duration = Duration::from_secs(300);
 const RECENT: Duration = Duration::from_secs(3600);
 
 pub(super) struct Log<'a> {
-    pub(super) report: &'a Report,
-    pub(super) member: &'a server_log::Member,
+    pub(super) report: &'a ServerLogReport,
+    pub(super) member: &'a server_log::LoggedMember,
     is_running: bool,
     /// The member joined a quorum after the log's errors. A log at level `warn` does not record that.
     has_joined: bool,
@@ -30,12 +32,12 @@ pub(super) struct Log<'a> {
 
 /// Finds this member among the writers of a log, by its name or by the ID in its data.
 fn own_records<'a>(
-    report: &'a Report,
+    report: &'a ServerLogReport,
     name: &str,
-    data: Option<&Evidence>,
-) -> Option<&'a server_log::Member> {
+    data: Option<&DataEvidence>,
+) -> Option<&'a server_log::LoggedMember> {
     let own_id = data.and_then(|data| data.own_id);
-    let is_own = |writer: &&server_log::Member| {
+    let is_own = |writer: &&server_log::LoggedMember| {
         writer.name == name || writer.id.is_some_and(|id| Some(id.0) == own_id)
     };
     // A member that was replaced keeps its name, so take the latest match.
@@ -56,11 +58,11 @@ fn own_records<'a>(
 impl<'a> Log<'a> {
     /// Returns `None` if the records are from other members.
     pub(super) fn of(
-        report: &'a Report,
+        report: &'a ServerLogReport,
         name: &str,
-        data: Option<&Evidence>,
+        data: Option<&DataEvidence>,
         is_running: bool,
-        reply: Option<&Reply>,
+        reply: Option<&MemberReply>,
         now: Time,
     ) -> Option<Self> {
         let member = own_records(report, name, data)?;
@@ -70,11 +72,11 @@ impl<'a> Log<'a> {
     }
 
     /// Returns whether the reply or the data shows a join that the log does not record.
-    fn finds_join(&self, reply: Option<&Reply>, data: Option<&Evidence>) -> bool {
+    fn finds_join(&self, reply: Option<&MemberReply>, data: Option<&DataEvidence>) -> bool {
         if !self.is_running {
             return false;
         }
-        if let Some(Reply::Status { id, quorum: QuorumView { has_quorum, .. }, .. }) = reply {
+        if let Some(MemberReply::Status { id, quorum: QuorumView { has_quorum, .. }, .. }) = reply {
             // Another etcd can have the member's port, so the reply must have its ID.
             let own_id = data.and_then(|data| data.own_id);
             return *has_quorum && own_id.is_none_or(|own| own == *id);
@@ -85,7 +87,7 @@ impl<'a> Log<'a> {
 
     /// Returns whether a running member no longer waits to join. Until it has joined, it repeats its
     /// error, and commits nothing to its database.
-    fn has_stopped_waiting(&self, data: Option<&Evidence>) -> bool {
+    fn has_stopped_waiting(&self, data: Option<&DataEvidence>) -> bool {
         let Some(error) = self.find(CauseId::NotJoined) else { return false };
         let committed = data.filter(|data| data.report.live).and_then(|data| {
             let modified = data.directory.as_ref()?.database().metadata().ok()?.modified();
@@ -111,17 +113,17 @@ impl<'a> Log<'a> {
     }
 
     /// Returns every problem that nothing shows to be over, and the exits of the last hour.
-    pub(super) fn current(&self) -> impl Iterator<Item = &'a Problem> {
+    pub(super) fn current(&self) -> impl Iterator<Item = &'a LogProblem> {
         let failure = self.failure().map(|it| it.kind);
         let own = self.report.problems.iter().filter(|it| it.member == self.member.name);
         own.filter(move |problem| Some(problem.kind) != failure && self.still_counts(problem))
     }
 
-    fn still_counts(&self, problem: &Problem) -> bool {
+    fn still_counts(&self, problem: &LogProblem) -> bool {
         let kind = problem.kind;
-        if problem.phase == Phase::Exit {
+        if problem.phase == ProblemPhase::Exit {
             // A later start proves that the data was repaired, but not that a crash will not recur.
-            return self.is_recent(problem.span.last) && !kind.is_in(Group::Data);
+            return self.is_recent(problem.span.last) && !kind.is_in(CauseGroup::Data);
         }
         if problem.ended.is_some() {
             return false;
@@ -130,7 +132,8 @@ impl<'a> Log<'a> {
             return self.is_recent(problem.span.last);
         }
         // The last member of a cluster that is shut down loses its peers.
-        if self.stopped().is_some() && kind.is_in(Group::Peers) && !kind.is_in(Group::Tls) {
+        if self.stopped().is_some() && kind.is_in(CauseGroup::Peers) && !kind.is_in(CauseGroup::Tls)
+        {
             return false;
         }
         // An alarm lasts without further records.
@@ -138,15 +141,15 @@ impl<'a> Log<'a> {
         problem.since_last_start && (is_alarm || self.is_current(problem.span.last))
     }
 
-    pub(super) fn unended(&self) -> impl Iterator<Item = &'a Problem> {
+    pub(super) fn unended(&self) -> impl Iterator<Item = &'a LogProblem> {
         self.report.problems.iter().filter(|it| it.member == self.member.name && it.ended.is_none())
     }
 
     /// Returns why the last process exited by itself.
-    pub(super) fn failure(&self) -> Option<&'a Problem> {
+    pub(super) fn failure(&self) -> Option<&'a LogProblem> {
         let exits = self
             .unended()
-            .filter(|it| it.phase != Phase::Running && it.kind != CauseId::UnloggedStop);
+            .filter(|it| it.phase != ProblemPhase::Running && it.kind != CauseId::UnloggedStop);
         // In a crash loop, the log can end in the middle of the next attempt.
         let is_undecided = !self.is_running
             && self.ongoing().next().is_none()
@@ -157,9 +160,9 @@ impl<'a> Log<'a> {
     }
 
     /// Returns the problems that the last process still had at the end of the log.
-    pub(super) fn ongoing(&self) -> impl Iterator<Item = &'a Problem> {
+    pub(super) fn ongoing(&self) -> impl Iterator<Item = &'a LogProblem> {
         self.unended().filter(|it| {
-            it.phase == Phase::Running
+            it.phase == ProblemPhase::Running
                 && it.since_last_start
                 && it.quiet_seconds <= MAX_QUIET_SECONDS
                 && (self.is_recent(it.span.last)
@@ -167,13 +170,13 @@ impl<'a> Log<'a> {
         })
     }
 
-    pub(super) fn find(&self, kind: CauseId) -> Option<&'a Problem> {
+    pub(super) fn find(&self, kind: CauseId) -> Option<&'a LogProblem> {
         self.ongoing().find(|problem| problem.kind == kind)
     }
 
     /// Finds a raft message for another member ID that the last process still rejected at the end of
     /// the log. etcd checks the cluster ID first, so the sender has the same one.
-    pub(super) fn misaddressed_message(&self) -> Option<&'a Span> {
+    pub(super) fn misaddressed_message(&self) -> Option<&'a LogSpan> {
         let start = self.member.last_start.as_ref().map(|start| start.time);
         let warning = self.report.warnings.iter().find(|warning| {
             &*warning.message == "rejected Raft message to mismatch member"
@@ -209,7 +212,7 @@ impl<'a> Log<'a> {
             return false;
         }
         if self.never_joined() {
-            return self.ongoing().any(|problem| problem.kind.is_in(Group::Peers));
+            return self.ongoing().any(|problem| problem.kind.is_in(CauseGroup::Peers));
         }
         // The last member of a cluster that is shut down loses its leader too.
         self.stopped().is_none() && self.find(CauseId::NoLeader).is_some()
@@ -222,7 +225,7 @@ pub(super) fn on(time: Time) -> String {
 }
 
 /// Quotes a problem's error, and says where it first appears.
-pub(super) fn cite(problem: &Problem) -> String {
+pub(super) fn cite(problem: &LogProblem) -> String {
     let place = format!("{}:{}", problem.span.file, problem.span.line);
     match &problem.detail {
         // The error follows a dump of all members.
@@ -237,7 +240,7 @@ pub(super) fn cite(problem: &Problem) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::deployment::server_log::{LogReader, Options};
+    use crate::deployment::server_log::{LogReader, LogTimeRange};
 
     #[test]
     fn without_the_database_a_member_has_joined_once_its_error_stops() {
@@ -246,7 +249,7 @@ mod tests {
             [(8.0, true, true), (40.0, true, false), (40.0, false, true)]
         {
             let now = Time::from_seconds(1_700_000_000.0 + silence).unwrap();
-            let mut reader = LogReader::new(Options::new(now));
+            let mut reader = LogReader::new(LogTimeRange::new(now));
             reader.read("m1", format!("{record}\n").as_bytes());
             let report = reader.finish().unwrap();
             let log = Log::of(&report, "m1", None, is_running, None, now).unwrap();

@@ -4,17 +4,17 @@ use std::time::{Duration, UNIX_EPOCH};
 
 use super::findings::Findings;
 use super::log::{Log, on};
-use super::member::Member;
+use super::member::ExaminedMember;
 use crate::base::causes::CauseId;
-use crate::deployment::server_log::{Problem, Time};
-use crate::doctor::Start;
+use crate::deployment::server_log::{LogProblem, Time};
+use crate::doctor::StartForecast;
 use crate::doctor::repair::Procedure;
 use crate::format::data_dir::layout;
 
 /// A cluster that has run for longer was probably emptied on purpose, so it gets only a warning.
 const MAX_FAULT_AGE: Duration = Duration::from_secs(24 * 3600);
 
-pub(super) fn check(member: &Member<'_>, log: &Log<'_>, found: &mut Findings) {
+pub(super) fn check(member: &ExaminedMember<'_>, log: &Log<'_>, found: &mut Findings) {
     let Some(problem) = log.unended().find(|it| it.kind == CauseId::EmptyCluster) else {
         return check_only_member(member, log, found);
     };
@@ -28,13 +28,13 @@ pub(super) fn check(member: &Member<'_>, log: &Log<'_>, found: &mut Findings) {
     let text = format!("{} {place}", describe(member, problem.span.last));
     if log.age(problem.span.last) <= MAX_FAULT_AGE {
         let repair = Procedure::new(problem.next_step, []).complete();
-        found.fault(problem.kind, Start::Starts, text, repair);
+        found.fault(problem.kind, StartForecast::Starts, text, repair);
     } else {
         found.warnings.push(text);
     }
 }
 
-fn describe(member: &Member<'_>, time: Time) -> String {
+fn describe(member: &ExaminedMember<'_>, time: Time) -> String {
     format!(
         "{} started without its earlier data{}, and created a new, empty cluster",
         member.name,
@@ -43,7 +43,7 @@ fn describe(member: &Member<'_>, time: Time) -> String {
 }
 
 /// The log does not show a later restore, or that the old directory is back.
-fn has_data_of_that_start(member: &Member<'_>, problem: &Problem) -> bool {
+fn has_data_of_that_start(member: &ExaminedMember<'_>, problem: &LogProblem) -> bool {
     let Some(data) = member.data() else { return !member.is_empty && problem.since_last_start };
     let created = || {
         let modified = member.data_dir?.join(layout::MEMBER).metadata().ok()?.modified().ok()?;
@@ -58,7 +58,7 @@ fn has_data_of_that_start(member: &Member<'_>, problem: &Problem) -> bool {
 
 /// Covers a start with other settings, such as another `--data-dir`. A member with peers could have
 /// got its data back from them.
-fn check_only_member(member: &Member<'_>, log: &Log<'_>, found: &mut Findings) {
+fn check_only_member(member: &ExaminedMember<'_>, log: &Log<'_>, found: &mut Findings) {
     if let Some(time) = log.member.last_start.as_ref().and_then(|start| start.lost_data)
         && member.data().is_some_and(|data| data.wal.is_full_history)
         && !member.has_peers()

@@ -7,26 +7,26 @@ use super::directories::Directories;
 use super::findings::Findings;
 use super::log::Log;
 use super::procfs::Process;
-use super::{Node, Reply, presence, process, runtime};
+use super::{MemberReply, NodeEvidence, presence, process, runtime};
 use crate::base::causes::CauseId;
 use crate::base::excerpt::Url;
-use crate::deployment::Settings;
+use crate::deployment::MemberSettings;
 use crate::deployment::server_config::Flag;
 use crate::deployment::server_log::Time;
-use crate::doctor::data::connection::Connection;
-use crate::doctor::data::evidence::Evidence;
+use crate::doctor::data::connection::DataConnection;
+use crate::doctor::data::evidence::DataEvidence;
 use crate::doctor::data::process::observe;
-use crate::doctor::data::subject::Subject;
-use crate::doctor::repair::{self, Identity, Presence, find_site};
+use crate::doctor::data::subject::ExaminedInput;
+use crate::doctor::repair::{self, MemberIdentity, MemberPresence, find_site};
 use crate::format::data_dir::layout;
 
-pub(super) struct Member<'a> {
+pub(super) struct ExaminedMember<'a> {
     pub(super) name: &'a str,
-    pub(super) settings: &'a Settings,
+    pub(super) settings: &'a MemberSettings,
     pub(super) data_dir: Option<&'a Path>,
     pub(super) wal_dir: Option<PathBuf>,
     /// `None` if the data directory is unknown or missing.
-    pub(super) subject: Option<&'a Subject<'a>>,
+    pub(super) subject: Option<&'a ExaminedInput<'a>>,
     /// The data directory is known to be missing or empty.
     pub(super) is_empty: bool,
     pub(super) log: Option<Log<'a>>,
@@ -40,15 +40,15 @@ pub(super) struct Member<'a> {
     pub(super) state: repair::MemberState,
 }
 
-impl<'a> Member<'a> {
+impl<'a> ExaminedMember<'a> {
     /// Combines the data with the log, the answer and the process. Records in `found` what is unknown.
     ///
     /// `data` is `Ok(None)` if etcd has created no files, and otherwise has the files or the reason
     /// why they cannot be read.
     pub(super) fn new<'s: 'a>(
-        node: &Node<'a>,
+        node: &NodeEvidence<'a>,
         directories: Option<&'a Directories>,
-        data: &'a mut Result<Option<Subject<'s>>, String>,
+        data: &'a mut Result<Option<ExaminedInput<'s>>, String>,
         found: &mut Findings,
     ) -> Self {
         let settings = node.settings;
@@ -59,14 +59,14 @@ impl<'a> Member<'a> {
         };
         let state = presence::refine(seen.clone(), node);
         // `/proc` can hide the process. Its answer under the ID in the WAL then shows that it runs.
-        let answers_as_owner = seen.id != 0 && state.presence == Presence::Answers;
+        let answers_as_owner = seen.id != 0 && state.presence == MemberPresence::Answers;
         let runs_without_file = seen.has_lost_file && (seen.runs() || answers_as_owner);
 
         let (subject, is_empty) = match data {
             Ok(Some(subject)) => {
                 subject.state = state.clone();
                 subject.snapshot_senders = presence::snapshot_senders(node);
-                let subject: &'a Subject<'a> = subject;
+                let subject: &'a ExaminedInput<'a> = subject;
                 (Some(subject), subject.evidence.is_empty())
             }
             Ok(None) => (None, true),
@@ -81,7 +81,7 @@ impl<'a> Member<'a> {
 
         let reply = node.answer.map(|answer| &answer.reply);
         let is_known_by_answer =
-            subject.is_none() && !is_empty && matches!(reply, Some(Reply::Status { .. }));
+            subject.is_none() && !is_empty && matches!(reply, Some(MemberReply::Status { .. }));
         let is_up = is_known_by_answer
             || runs_without_file
             || evidence.is_some_and(|evidence| evidence.report.live)
@@ -108,25 +108,25 @@ impl<'a> Member<'a> {
     }
 
     /// Returns the evidence of a directory that holds data.
-    pub(super) fn data(&self) -> Option<&Evidence> {
+    pub(super) fn data(&self) -> Option<&DataEvidence> {
         if self.is_empty {
             return None;
         }
         self.subject.map(|subject| &subject.evidence)
     }
 
-    pub(super) fn connection(&self) -> Connection<'_> {
-        Connection::new(self.settings, self.subject, &self.state)
+    pub(super) fn connection(&self) -> DataConnection<'_> {
+        DataConnection::new(self.settings, self.subject, &self.state)
     }
 
     /// Describes the member for a plan. Its settings come first, because its data may be another's.
-    pub(super) fn for_repair(&self) -> repair::Member {
+    pub(super) fn for_repair(&self) -> repair::RepairMember {
         let mut facts = self.settings.member_facts();
         let Some(subject) = self.subject else {
             let wal = self.wal_dir.as_deref().filter(|it| !it.ends_with(layout::WAL));
             let site = find_site(self.settings, self.data_dir, wal);
-            return repair::Member {
-                identity: Identity::stored(&facts),
+            return repair::RepairMember {
+                identity: MemberIdentity::stored(&facts),
                 site,
                 state: self.state.clone(),
             };
@@ -134,7 +134,7 @@ impl<'a> Member<'a> {
         let mut member = subject.member();
         if facts.name.is_some() {
             facts.fill_in(&subject.evidence.own_facts);
-            member.identity = Identity::stored(&facts);
+            member.identity = MemberIdentity::stored(&facts);
         }
         member
     }

@@ -3,20 +3,22 @@
 use std::net::IpAddr;
 
 use super::findings::Findings;
-use super::member::Member;
-use crate::base::causes::{CauseId, Group};
+use super::member::ExaminedMember;
+use crate::base::causes::{CauseGroup, CauseId};
 use crate::base::excerpt::Url;
 use crate::base::text::host;
 use crate::client::Endpoint;
 use crate::deployment::server_config::Flag;
-use crate::doctor::Start;
+use crate::doctor::StartForecast;
 use crate::doctor::data::advice::{compare_first, rejoin};
-use crate::doctor::repair::{Effect, Fix, Plan, Presence, Procedure, Repair, Restore};
+use crate::doctor::repair::{
+    ClusterRestore, Fix, MemberPresence, Procedure, Repair, RepairPlan, StepEffect,
+};
 use crate::format::data_dir::layout;
 use crate::recovery::preflight::revision_bump;
 
-pub(super) fn check(member: &Member<'_>, is_damaged: bool, found: &mut Findings) {
-    let Member { name, settings, .. } = member;
+pub(super) fn check(member: &ExaminedMember<'_>, is_damaged: bool, found: &mut Findings) {
+    let ExaminedMember { name, settings, .. } = member;
     let has_wal = !member.wal_files().is_empty();
     if member.is_empty
         && !has_wal
@@ -27,7 +29,7 @@ pub(super) fn check(member: &Member<'_>, is_damaged: bool, found: &mut Findings)
         let text = format!("--initial-cluster has no entry for {name}");
         found.fault(
             CauseId::WrongInitialCluster,
-            Start::Fails,
+            StartForecast::Fails,
             text,
             correct_initial_cluster(member),
         );
@@ -43,7 +45,7 @@ pub(super) fn check(member: &Member<'_>, is_damaged: bool, found: &mut Findings)
              set --initial-cluster-state to new in {}.",
             settings.place()
         );
-        found.fault(CauseId::NotJoined, Start::Fails, text, Procedure::new(repair, []));
+        found.fault(CauseId::NotJoined, StartForecast::Fails, text, Procedure::new(repair, []));
     }
     match other_owner(member) {
         Some(owner) => {
@@ -54,14 +56,14 @@ pub(super) fn check(member: &Member<'_>, is_damaged: bool, found: &mut Findings)
                 [],
             );
             let kind = CauseId::ForeignData;
-            found.fault(kind, Start::Hangs, text, repair.then(replace(member, kind)));
+            found.fault(kind, StartForecast::Hangs, text, repair.then(replace(member, kind)));
         }
         None => check_peer_urls(member, is_damaged, found),
     }
 }
 
 /// Names the member that wrote the data, if the settings advertise and serve another member's URL.
-fn other_owner(member: &Member<'_>) -> Option<String> {
+fn other_owner(member: &ExaminedMember<'_>) -> Option<String> {
     let data = member.data()?;
     let settings = member.settings;
     let own = data.own_id.filter(|id| data.members.contains_key(id))?;
@@ -121,8 +123,8 @@ fn has_other_ip(one: &Url, other: &Url) -> bool {
 /// Reports a member that its peers cannot reach at its stored peer URL.
 ///
 /// etcd ignores `--initial-advertise-peer-urls` once it has a WAL, so the listeners decide.
-fn check_peer_urls(member: &Member<'_>, is_damaged: bool, found: &mut Findings) {
-    let Member { name, settings, .. } = member;
+fn check_peer_urls(member: &ExaminedMember<'_>, is_damaged: bool, found: &mut Findings) {
+    let ExaminedMember { name, settings, .. } = member;
     let Some(id) = member.data().and_then(|data| data.own_id) else {
         return;
     };
@@ -153,7 +155,7 @@ fn check_peer_urls(member: &Member<'_>, is_damaged: bool, found: &mut Findings) 
         );
         return found.fault(
             CauseId::WrongPeerUrl,
-            Start::Unknown,
+            StartForecast::Unknown,
             text,
             Procedure::new(repair, []),
         );
@@ -174,7 +176,12 @@ fn check_peer_urls(member: &Member<'_>, is_damaged: bool, found: &mut Findings) 
             "Add that address to --listen-peer-urls in {}, and restart etcd.",
             settings.place()
         );
-        found.fault(CauseId::WrongPeerUrl, Start::Unknown, text, Procedure::new(repair, []));
+        found.fault(
+            CauseId::WrongPeerUrl,
+            StartForecast::Unknown,
+            text,
+            Procedure::new(repair, []),
+        );
     } else if has_moved && !is_served && !is_hidden {
         let note = Procedure::note(format!(
             "If {name} has not moved, correct --listen-peer-urls and --data-dir in {} instead.",
@@ -194,7 +201,7 @@ fn check_peer_urls(member: &Member<'_>, is_damaged: bool, found: &mut Findings) 
                  {advertised}, run `ekctl member update`, or add it anew if it is a learner"
             ));
         } else {
-            found.fault(CauseId::WrongPeerUrl, Start::Unknown, text, repair);
+            found.fault(CauseId::WrongPeerUrl, StartForecast::Unknown, text, repair);
         }
     } else if has_other_address || (member.lacks_quorum() && (has_moved || !is_served)) {
         // Address translation can explain the last two, so they matter only during an outage.
@@ -219,11 +226,13 @@ pub(super) fn may_serve(listener: &Url, url: &Url) -> bool {
 }
 
 /// Judges a member without data, whose log shows no failure that explains it.
-pub(super) fn check_empty(member: &Member<'_>, found: &mut Findings) {
+pub(super) fn check_empty(member: &ExaminedMember<'_>, found: &mut Findings) {
     let Some(directory) = member.data_dir else { return };
     let state = format!("{} has no data in {}", member.name, directory.display());
     let has_served = member.log.as_ref().is_some_and(|log| match log.failure() {
-        Some(failure) if failure.kind.is_in(Group::Data) => failure.kind != CauseId::RemovedMember,
+        Some(failure) if failure.kind.is_in(CauseGroup::Data) => {
+            failure.kind != CauseId::RemovedMember
+        }
         _ => (log.member.last_start.is_some() || log.member.id.is_some()) && !log.never_joined(),
     });
     let has_tried = member.subject.is_some() && member.log.is_none() && found.faults.is_empty();
@@ -246,7 +255,7 @@ pub(super) fn check_empty(member: &Member<'_>, found: &mut Findings) {
             )
             .then(repair);
         }
-        found.fault(CauseId::LostEntries, Start::Unknown, text, repair);
+        found.fault(CauseId::LostEntries, StartForecast::Unknown, text, repair);
     } else if member.runs_without_file
         || (has_served
             && member.settings.is_complete
@@ -266,12 +275,12 @@ pub(super) fn check_empty(member: &Member<'_>, found: &mut Findings) {
     }
 }
 
-fn has_old_files(member: &Member<'_>) -> bool {
+fn has_old_files(member: &ExaminedMember<'_>) -> bool {
     member.data_dir.is_some_and(|directory| directory.join(layout::OLD_MEMBER).is_dir())
 }
 
 /// Reports sound files that are not the ones which the running etcd has open.
-pub(super) fn check_replaced(member: &Member<'_>, found: &mut Findings) {
+pub(super) fn check_replaced(member: &ExaminedMember<'_>, found: &mut Findings) {
     if member.runs_without_file {
         let text = format!(
             "{} runs on a database that was deleted or replaced after its start, so a restart \
@@ -282,25 +291,30 @@ pub(super) fn check_replaced(member: &Member<'_>, found: &mut Findings) {
     }
 }
 
-fn report_lost_file(member: &Member<'_>, text: String, found: &mut Findings) {
+fn report_lost_file(member: &ExaminedMember<'_>, text: String, found: &mut Findings) {
     let mut target = member.for_repair();
-    target.state.presence = Presence::Runs;
+    target.state.presence = MemberPresence::Runs;
     let condition = if member.has_peers() {
         let check = Fix::CanStop { member: target.identity.name.clone() };
         format!(", but only when `ekctl {check}` succeeds")
     } else {
         String::new()
     };
-    let repair = Plan::note("Do not stop etcd yet, because it still has its database open.")
-        .then(target.declare(Effect::Restart))
-        .then(Plan::manual(format!(
+    let repair = RepairPlan::note("Do not stop etcd yet, because it still has its database open.")
+        .then(target.declare(StepEffect::Restart))
+        .then(RepairPlan::manual(format!(
             "If the files were moved, move them back. Otherwise, stop etcd{condition}. The saved \
              file is then your backup: restore a snapshot, or load an export with `ekctl import`."
         )));
-    found.fault(CauseId::LostEntries, Start::Unknown, text, member.connection().via_member(repair));
+    found.fault(
+        CauseId::LostEntries,
+        StartForecast::Unknown,
+        text,
+        member.connection().via_member(repair),
+    );
 }
 
-pub(super) fn recover_lost_data(member: &Member<'_>, found: &mut Findings) -> Procedure {
+pub(super) fn recover_lost_data(member: &ExaminedMember<'_>, found: &mut Findings) -> Procedure {
     let find = "If the data is on a volume that is not mounted, or in another directory, correct \
         that and skip the rest.";
     // The settings of a cluster's first member often list no other.
@@ -320,8 +334,8 @@ pub(super) fn recover_lost_data(member: &Member<'_>, found: &mut Findings) -> Pr
 }
 
 /// Plans the restore of a member whose data is gone or out of reach.
-pub(super) fn restore(member: &Member<'_>, introduction: &str) -> Procedure {
-    let restore = Restore {
+pub(super) fn restore(member: &ExaminedMember<'_>, introduction: &str) -> Procedure {
+    let restore = ClusterRestore {
         member: member.for_repair(),
         salvage: None,
         token: None,
@@ -334,22 +348,22 @@ pub(super) fn restore(member: &Member<'_>, introduction: &str) -> Procedure {
     };
     member
         .connection()
-        .via_member(Plan::note(introduction).then(Repair::Restore(Box::new(restore)).plan()))
+        .via_member(RepairPlan::note(introduction).then(Repair::Restore(Box::new(restore)).plan()))
 }
 
 /// Plans how the member joins under a new ID, after a problem of this kind.
-pub(super) fn replace(member: &Member<'_>, kind: CauseId) -> Procedure {
+pub(super) fn replace(member: &ExaminedMember<'_>, kind: CauseId) -> Procedure {
     use CauseId::{ClusterIdMismatch, Divergence, RemovedMember};
     let target = member.for_repair();
     let may_be_ahead =
         !member.is_empty && matches!(kind, ClusterIdMismatch | Divergence | RemovedMember);
-    let first = if may_be_ahead { compare_first(&target) } else { Plan::empty() };
+    let first = if may_be_ahead { compare_first(&target) } else { RepairPlan::empty() };
     // The ID in these files need not be the one that the cluster knows.
     let selector = (kind != RemovedMember).then(|| target.identity.name.clone());
     member.connection().via_peers(first.then(rejoin(member.subject, target, selector)))
 }
 
-pub(super) fn correct_initial_cluster(member: &Member<'_>) -> Procedure {
+pub(super) fn correct_initial_cluster(member: &ExaminedMember<'_>) -> Procedure {
     let text = format!(
         "Set --initial-cluster in {} to NAME=PEER_URL for every member, including this one with \
          its --name and --initial-advertise-peer-urls. A running cluster must list exactly those \
@@ -359,6 +373,7 @@ pub(super) fn correct_initial_cluster(member: &Member<'_>) -> Procedure {
         member.settings.place()
     );
     member.connection().via_peers(
-        Plan::manual(text).then(Plan::ekctl("List the cluster's peer URLs.", [Fix::ListMembers])),
+        RepairPlan::manual(text)
+            .then(RepairPlan::ekctl("List the cluster's peer URLs.", [Fix::ListMembers])),
     )
 }

@@ -33,6 +33,6 @@ mod supervisor;
 mod unexplained;
 mod unit;
 
-pub(crate) use answer::{Answer, Reply, Request};
-pub(crate) use diagnosis::{Node, NodeReport, diagnose_node};
+pub(crate) use answer::{MemberAnswer, MemberReply, RequestOutcome};
+pub(crate) use diagnosis::{NodeEvidence, NodeReport, diagnose_node};
 pub(crate) use identity::ClusterSummary;

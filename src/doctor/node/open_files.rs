@@ -4,14 +4,14 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::path::PathBuf;
 
-use super::member::Member;
+use super::member::ExaminedMember;
 use crate::base::os::procfs;
 use crate::base::text::count;
 
 /// Each client listener accepts this many connections fewer than the limit.
 const RESERVED_FILES: usize = 150;
 
-pub(super) fn near_limit(member: &Member<'_>) -> Option<String> {
+pub(super) fn near_limit(member: &ExaminedMember<'_>) -> Option<String> {
     let process = member.lock_holder.as_ref()?;
     let limits = fs::read_to_string(procfs::entry(process.pid, "limits")).ok()?;
     let row = limits.lines().find_map(|line| line.strip_prefix("Max open files"))?;

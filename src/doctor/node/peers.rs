@@ -5,19 +5,19 @@ use std::net::IpAddr;
 
 use super::findings::Findings;
 use super::log::{Log, cite, on};
-use super::member::Member;
+use super::member::ExaminedMember;
 use super::membership::replace;
-use crate::base::causes::{CauseId, Group};
+use crate::base::causes::{CauseGroup, CauseId};
 use crate::base::excerpt::Url;
 use crate::base::text::shell::quote_path;
 use crate::client::Endpoint;
 use crate::deployment::server_config::Flag;
-use crate::deployment::server_log::{Problem, Span};
-use crate::doctor::Start;
-use crate::doctor::repair::{Fix, Plan, Procedure, rescue};
+use crate::deployment::server_log::{LogProblem, LogSpan};
+use crate::doctor::StartForecast;
+use crate::doctor::repair::{Fix, Procedure, RepairPlan, rescue};
 use crate::format::schema::quorum;
 
-pub(super) fn check(member: &Member<'_>, log: &Log<'_>, found: &mut Findings) {
+pub(super) fn check(member: &ExaminedMember<'_>, log: &Log<'_>, found: &mut Findings) {
     let name = member.name;
     let mismatch = log.find(CauseId::ClusterIdMismatch);
     let is_alone = member.data().is_some() && !member.has_peers();
@@ -38,7 +38,7 @@ pub(super) fn check(member: &Member<'_>, log: &Log<'_>, found: &mut Findings) {
         }
         return found.fault(
             problem.kind,
-            Start::Hangs,
+            StartForecast::Hangs,
             text,
             Procedure::new(problem.next_step, []),
         );
@@ -51,7 +51,7 @@ pub(super) fn check(member: &Member<'_>, log: &Log<'_>, found: &mut Findings) {
             on(time)
         ));
     }
-    let mut handshakes = log.ongoing().filter(|it| it.kind.is_in(Group::Tls));
+    let mut handshakes = log.ongoing().filter(|it| it.kind.is_in(CauseGroup::Tls));
     if log.lacks_quorum()
         && let Some(problem) = handshakes.find(|it| is_with_peer(member, log, it))
     {
@@ -66,20 +66,20 @@ pub(super) fn check(member: &Member<'_>, log: &Log<'_>, found: &mut Findings) {
 }
 
 /// Returns the hosts in the peer URLs of the other voters.
-fn peer_hosts(member: &Member<'_>) -> Vec<String> {
+fn peer_hosts(member: &ExaminedMember<'_>) -> Vec<String> {
     let peers = member.data().map(|data| data.other_voters()).unwrap_or_default();
     let urls = peers.iter().flat_map(|peer| &peer.peer_urls).flatten();
     urls.map(|url| Endpoint::parse(url, false).name).collect()
 }
 
 /// etcd logs an IPv6 address in brackets.
-fn is_from(problem: &Problem, host: &str) -> bool {
+fn is_from(problem: &LogProblem, host: &str) -> bool {
     problem.addresses.iter().any(|address| address.trim_matches(['[', ']']) == host)
 }
 
 /// Returns whether a peer connects, but its handshake never finishes. A peer that is down or frozen
 /// makes no connection.
-fn is_stalled_peer(member: &Member<'_>, problem: &Problem) -> bool {
+fn is_stalled_peer(member: &ExaminedMember<'_>, problem: &LogProblem) -> bool {
     // The log has only addresses, so a host name can stand for any that keeps trying.
     let may_be_sender = |host: &String| {
         is_from(problem, host) || (host.parse::<IpAddr>().is_err() && problem.span.count > 2)
@@ -90,7 +90,7 @@ fn is_stalled_peer(member: &Member<'_>, problem: &Problem) -> bool {
 }
 
 /// Small packets can still pass, so the member may keep its leader, and log no lost quorum.
-fn is_cut_off(member: &Member<'_>, log: &Log<'_>) -> bool {
+fn is_cut_off(member: &ExaminedMember<'_>, log: &Log<'_>) -> bool {
     if let Some(view) = member.state.cluster.view {
         return !view.has_quorum;
     }
@@ -98,7 +98,7 @@ fn is_cut_off(member: &Member<'_>, log: &Log<'_>) -> bool {
     log.lacks_quorum() || broken_links(log).len() >= peers
 }
 
-fn bad_network(member: &Member<'_>, problem: &Problem, found: &mut Findings) {
+fn bad_network(member: &ExaminedMember<'_>, problem: &LogProblem, found: &mut Findings) {
     let name = member.name;
     let text = format!(
         "the network cuts {name} off: its peers connect from {}, but their TLS handshakes stall {}",
@@ -109,21 +109,21 @@ fn bad_network(member: &Member<'_>, problem: &Problem, found: &mut Findings) {
         "Keep the data, and restart no member. Check the network path between {name} and its \
          peers for a wrong MTU, packet loss or a firewall. Then run the doctor again."
     );
-    found.fault(problem.kind, Start::Unknown, text, Procedure::new(repair, []).complete());
+    found.fault(problem.kind, StartForecast::Unknown, text, Procedure::new(repair, []).complete());
 }
 
 /// Returns the latest error of each peer that the member cannot reach.
-fn broken_links<'a>(log: &Log<'a>) -> BTreeMap<&'a str, &'a Problem> {
+fn broken_links<'a>(log: &Log<'a>) -> BTreeMap<&'a str, &'a LogProblem> {
     let mut errors: Vec<_> = log
         .ongoing()
-        .filter(|it| it.kind.is_in(Group::Tls) || it.kind == CauseId::UnreachablePeer)
+        .filter(|it| it.kind.is_in(CauseGroup::Tls) || it.kind == CauseId::UnreachablePeer)
         .collect();
     errors.sort_by_key(|problem| problem.span.last);
     errors.into_iter().filter_map(|problem| Some((problem.peer.as_deref()?, problem))).collect()
 }
 
 /// Tells a peer's failed handshake from that of a client or a port scanner.
-fn is_with_peer(member: &Member<'_>, log: &Log<'_>, problem: &Problem) -> bool {
+fn is_with_peer(member: &ExaminedMember<'_>, log: &Log<'_>, problem: &LogProblem) -> bool {
     /// A peer dials ten times a second.
     const MIN_ATTEMPTS: u64 = 10;
     if problem.peer.is_some() {
@@ -136,7 +136,12 @@ fn is_with_peer(member: &Member<'_>, log: &Log<'_>, problem: &Problem) -> bool {
     log.never_joined() || peer_hosts(member).iter().any(|host| is_from(problem, host))
 }
 
-fn other_cluster(member: &Member<'_>, problem: &Problem, is_alone: bool, found: &mut Findings) {
+fn other_cluster(
+    member: &ExaminedMember<'_>,
+    problem: &LogProblem,
+    is_alone: bool,
+    found: &mut Findings,
+) {
     let name = member.name;
     if member.is_empty {
         let text = format!(
@@ -151,30 +156,33 @@ fn other_cluster(member: &Member<'_>, problem: &Problem, is_alone: bool, found: 
         );
         return found.fault(
             problem.kind,
-            Start::Hangs,
+            StartForecast::Hangs,
             text,
             compare.then(replace(member, problem.kind)),
         );
     }
     let (effect, state) = if is_alone {
-        (Start::Starts, "forms its own cluster, and members of another cluster still dial it")
+        (
+            StartForecast::Starts,
+            "forms its own cluster, and members of another cluster still dial it",
+        )
     } else {
-        (Start::Hangs, "and its peers belong to different clusters")
+        (StartForecast::Hangs, "and its peers belong to different clusters")
     };
     let text = format!("{name} {state} {}", cite(problem));
     found.fault(problem.kind, effect, text, join_other_cluster(member));
 }
 
 /// A cluster's first member derives the same cluster ID again if it starts without its data.
-fn same_cluster_id(member: &Member<'_>, span: &Span, found: &mut Findings) {
+fn same_cluster_id(member: &ExaminedMember<'_>, span: &LogSpan, found: &mut Findings) {
     let text = format!(
         "{} forms its own cluster, and another cluster with the same ID still dials it ({}:{})",
         member.name, span.file, span.line
     );
-    found.fault(CauseId::SplitCluster, Start::Starts, text, join_other_cluster(member));
+    found.fault(CauseId::SplitCluster, StartForecast::Starts, text, join_other_cluster(member));
 }
 
-fn join_other_cluster(member: &Member<'_>) -> Procedure {
+fn join_other_cluster(member: &ExaminedMember<'_>) -> Procedure {
     let name = member.name;
     let decide = format!(
         "Keep clients away from {name}. If you have just restored all members, their backups or \
@@ -185,8 +193,8 @@ fn join_other_cluster(member: &Member<'_>) -> Procedure {
     Procedure::new(decide, []).then(replace(member, CauseId::ClusterIdMismatch))
 }
 
-fn failed_tls(member: &Member<'_>, problem: &Problem, found: &mut Findings) {
-    let Member { name, settings, .. } = member;
+fn failed_tls(member: &ExaminedMember<'_>, problem: &LogProblem, found: &mut Findings) {
+    let ExaminedMember { name, settings, .. } = member;
     let is_valid = found.ruled_out.contains(&CauseId::OwnCertificateRejected);
     let is_renewed =
         member.tls_files().iter().any(|file| member.has_changed(file, problem.span.last));
@@ -224,11 +232,11 @@ fn failed_tls(member: &Member<'_>, problem: &Problem, found: &mut Findings) {
             Procedure::new(problem.next_step, []),
         ),
     };
-    found.fault(problem.kind, Start::Hangs, format!("{text} {}", cite(problem)), repair);
+    found.fault(problem.kind, StartForecast::Hangs, format!("{text} {}", cite(problem)), repair);
 }
 
 /// A timeout alone does not show whether the other members have a quorum.
-fn not_joined(member: &Member<'_>, problem: &Problem, found: &mut Findings) {
+fn not_joined(member: &ExaminedMember<'_>, problem: &LogProblem, found: &mut Findings) {
     let start = member.log.as_ref().and_then(|log| log.member.last_start.as_ref());
     let seen = match start.map_or(0, |start| start.transfers) {
         0 | 1 => "no broken link or election".to_owned(),
@@ -239,35 +247,35 @@ fn not_joined(member: &Member<'_>, problem: &Problem, found: &mut Findings) {
         member.name,
         cite(problem)
     );
-    let repair = Plan::note(
+    let repair = RepairPlan::note(
         "Keep this member's data. If it was just added or was down for long, it may still be \
          catching up.",
     )
     .then(open_peer_port(member))
-    .then(Plan::ekctl(
+    .then(RepairPlan::ekctl(
         "Ask the other members whether they have a quorum and reach its peer URL.",
         [Fix::Diagnose],
     ));
     let repair = member.connection().via_peers(repair).complete();
-    found.fault(CauseId::NotJoined, Start::Unknown, text, repair);
+    found.fault(CauseId::NotJoined, StartForecast::Unknown, text, repair);
 }
 
 /// A member's log does not show that its peers cannot connect to it.
-fn open_peer_port(member: &Member<'_>) -> Plan {
+fn open_peer_port(member: &ExaminedMember<'_>) -> RepairPlan {
     let urls = member.peer_urls();
     if urls.is_empty() {
-        return Plan::empty();
+        return RepairPlan::empty();
     }
-    Plan::manual(format!(
+    RepairPlan::manual(format!(
         "Check that --listen-peer-urls and the firewall let the other members connect to {}. The \
          leader sends a snapshot only to that address.",
         Url::join(&urls, ", ")
     ))
 }
 
-fn no_quorum(member: &Member<'_>, log: &Log<'_>, found: &mut Findings) {
+fn no_quorum(member: &ExaminedMember<'_>, log: &Log<'_>, found: &mut Findings) {
     if let Some(problem) = log.find(CauseId::NotJoined)
-        && log.ongoing().all(|it| it.kind == problem.kind || !it.kind.is_in(Group::Peers))
+        && log.ongoing().all(|it| it.kind == problem.kind || !it.kind.is_in(CauseGroup::Peers))
     {
         return not_joined(member, problem, found);
     }
@@ -287,7 +295,7 @@ fn no_quorum(member: &Member<'_>, log: &Log<'_>, found: &mut Findings) {
         && let Some(plan) = rescue(&member.for_repair().site)
     {
         let repair = member.connection().via_member(plan).complete();
-        return found.fault(CauseId::LostQuorum, Start::Unknown, text, repair);
+        return found.fault(CauseId::LostQuorum, StartForecast::Unknown, text, repair);
     }
     let mut repair = String::from(
         "Keep this member's data. Start the other members; `sudo ekutl doctor` on their nodes \
@@ -299,5 +307,5 @@ fn no_quorum(member: &Member<'_>, log: &Log<'_>, found: &mut Findings) {
                                is wrong, run `ekutl doctor --quorum-lost DIR...` on all data directories that \
                                are left.";
     }
-    found.fault(CauseId::LostQuorum, Start::Unknown, text, Procedure::new(repair, []));
+    found.fault(CauseId::LostQuorum, StartForecast::Unknown, text, Procedure::new(repair, []));
 }

@@ -4,7 +4,7 @@ use std::fs;
 use std::path::Path;
 
 use super::findings::Findings;
-use super::member::Member;
+use super::member::ExaminedMember;
 use super::membership::may_serve;
 use crate::base::causes::CauseId;
 use crate::base::container::Workload;
@@ -12,10 +12,10 @@ use crate::base::disk::parent_of;
 use crate::base::excerpt::Url;
 use crate::deployment::Installer;
 use crate::deployment::server_config::Flag;
-use crate::doctor::Start;
+use crate::doctor::StartForecast;
 use crate::doctor::repair::{Kubeadm, Procedure, rename, unused};
 
-pub(super) fn check(member: &Member<'_>, found: &mut Findings) {
+pub(super) fn check(member: &ExaminedMember<'_>, found: &mut Findings) {
     check_mounts(member, found);
     check_probes(member, found);
     check_manifests(member, found);
@@ -23,7 +23,7 @@ pub(super) fn check(member: &Member<'_>, found: &mut Findings) {
 }
 
 /// etcd answers between the restarts that such a probe causes, and logs each one as a normal stop.
-fn check_probes(member: &Member<'_>, found: &mut Findings) {
+fn check_probes(member: &ExaminedMember<'_>, found: &mut Findings) {
     let settings = member.settings;
     let flags = [Flag::ListenMetricsUrls, Flag::ListenClientUrls, Flag::ListenClientHttpUrls];
     let is_unknown = |flag| settings.is_set(flag) && !settings.is_known(flag);
@@ -45,11 +45,11 @@ fn check_probes(member: &Member<'_>, found: &mut Findings) {
             "In {}, add {url} to --listen-metrics-urls, or correct the probes.",
             settings.all_places()
         );
-        found.fault(CauseId::FailedProbe, Start::Starts, text, Procedure::new(repair, []));
+        found.fault(CauseId::FailedProbe, StartForecast::Starts, text, Procedure::new(repair, []));
     }
 }
 
-fn check_mounts(member: &Member<'_>, found: &mut Findings) {
+fn check_mounts(member: &ExaminedMember<'_>, found: &mut Findings) {
     let settings = member.settings;
     // Kubernetes adds the mount of the service account by itself.
     let has_volumes =
@@ -81,12 +81,17 @@ fn check_mounts(member: &Member<'_>, found: &mut Findings) {
             let text = format!("{text}, so etcd loses that directory at every restart");
             let repair =
                 format!("If etcd runs, first save its data with `ekctl snapshot save`. {repair}");
-            found.fault(CauseId::NoVolume, Start::Unknown, text, Procedure::new(repair, []));
+            found.fault(
+                CauseId::NoVolume,
+                StartForecast::Unknown,
+                text,
+                Procedure::new(repair, []),
+            );
         } else if settings.installer == Some(Installer::Kubeadm) {
             // Another installer's image could contain the file.
             found.fault(
                 CauseId::UnusableCertificate,
-                Start::Fails,
+                StartForecast::Fails,
                 text,
                 Procedure::new(repair, []),
             );
@@ -94,7 +99,7 @@ fn check_mounts(member: &Member<'_>, found: &mut Findings) {
     }
 }
 
-fn check_manifests(member: &Member<'_>, found: &mut Findings) {
+fn check_manifests(member: &ExaminedMember<'_>, found: &mut Findings) {
     let Some(manifest) = member.settings.files.first() else { return };
     for (rival, its_data) in &member.settings.rival_manifests {
         let text = format!(
@@ -123,6 +128,6 @@ fn check_manifests(member: &Member<'_>, found: &mut Findings) {
             );
             Procedure::new(text, [])
         };
-        found.fault(CauseId::SecondManifest, Start::Unknown, text, repair);
+        found.fault(CauseId::SecondManifest, StartForecast::Unknown, text, repair);
     }
 }

@@ -3,20 +3,20 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
-use super::Request;
+use super::RequestOutcome;
 use super::findings::Findings;
 use super::log::on;
-use super::member::Member;
+use super::member::ExaminedMember;
 use super::procfs::Process;
 use crate::base::causes::CauseId;
 use crate::base::text::count;
 use crate::base::tls::io_text;
 use crate::client::{Endpoint, Proxy};
-use crate::deployment::Settings;
+use crate::deployment::MemberSettings;
 use crate::deployment::server_config::Flag;
 use crate::deployment::server_log::Time;
-use crate::doctor::Start;
-use crate::doctor::data::subject::Subject;
+use crate::doctor::StartForecast;
+use crate::doctor::data::subject::ExaminedInput;
 use crate::doctor::repair::Procedure;
 
 /// etcd itself warns about a sync that takes this long.
@@ -24,8 +24,8 @@ const STALL: Duration = Duration::from_secs(1);
 
 /// Returns the process that has locked the database.
 pub(super) fn find(
-    settings: &Settings,
-    subject: Option<&Subject<'_>>,
+    settings: &MemberSettings,
+    subject: Option<&ExaminedInput<'_>>,
     found: &mut Findings,
 ) -> Option<Process> {
     let evidence = &subject?.evidence;
@@ -41,7 +41,7 @@ pub(super) fn find(
 }
 
 /// Reports a lock that another program holds, such as a backup tool.
-pub(super) fn check_lock(member: &Member<'_>, found: &mut Findings) {
+pub(super) fn check_lock(member: &ExaminedMember<'_>, found: &mut Findings) {
     let Some(process) = &member.lock_holder else { return };
     // A server opens its WAL only after it has loaded the database, which can take long.
     let name = process.name.as_str();
@@ -61,10 +61,10 @@ pub(super) fn check_lock(member: &Member<'_>, found: &mut Findings) {
     let sign =
         if process.is_reader { " for reading" } else { ", but has no WAL open, as etcd would" };
     let text = format!("{process} has locked {}'s database{sign}", member.name);
-    found.fault(CauseId::LockedData, Start::Hangs, text, step);
+    found.fault(CauseId::LockedData, StartForecast::Hangs, text, step);
 }
 
-pub(super) fn check(member: &Member<'_>, request: Request, found: &mut Findings) {
+pub(super) fn check(member: &ExaminedMember<'_>, request: RequestOutcome, found: &mut Findings) {
     if found.has_foreign_lock {
         return;
     }
@@ -96,7 +96,7 @@ fn check_threads(process: &Process, found: &mut Findings) {
 }
 
 /// etcd dials its peers with Go's HTTP client, which obeys the proxy variables.
-fn check_proxy(member: &Member<'_>, process: &Process, found: &mut Findings) {
+fn check_proxy(member: &ExaminedMember<'_>, process: &Process, found: &mut Findings) {
     // The directory of a cluster that has not formed counts as empty, but it lists the members.
     let data = member.subject.map(|subject| &subject.evidence);
     let Some(data) = data.filter(|data| data.members.len() > 1) else { return };
@@ -148,7 +148,12 @@ fn proxy_variable<'a>(
 }
 
 /// etcd reads a CA only at its start. A new certificate or key matters only if something fails.
-fn check_tls_files(member: &Member<'_>, process: &Process, request: Request, found: &mut Findings) {
+fn check_tls_files(
+    member: &ExaminedMember<'_>,
+    process: &Process,
+    request: RequestOutcome,
+    found: &mut Findings,
+) {
     let Some(started) = process.started(Time::now()) else { return };
     let is_failing = !found.faults.is_empty() || found.is_inconclusive;
     let flags = [Flag::TrustedCaFile, Flag::PeerTrustedCaFile];
@@ -158,7 +163,7 @@ fn check_tls_files(member: &Member<'_>, process: &Process, request: Request, fou
         let text = format!("{} has changed since {process} started{}", file.display(), on(started));
         if authorities.iter().flatten().any(|ca| *ca == file) {
             // Only an answer would show that etcd accepts the certificates of the new CA.
-            found.is_inconclusive |= request == Request::NoAccess;
+            found.is_inconclusive |= request == RequestOutcome::NoAccess;
             found.warnings.push(format!("{text}; etcd reads a CA only at its start"));
         } else if is_failing {
             found.warnings.push(text);

@@ -8,7 +8,7 @@ use std::{fmt, fs, io, thread};
 
 use serde::Serialize;
 
-use crate::base::os::procfs::{self, Flock, Stat, Status, process_age, program_name};
+use crate::base::os::procfs::{self, Flock, ProcStatus, Stat, process_age, program_name};
 use crate::deployment::server_log::Time;
 
 const POLL_INTERVAL: Duration = Duration::from_millis(10);
@@ -96,7 +96,7 @@ impl Process {
     /// Every fsync is such a wait, so a thread counts only if it never runs in that time.
     pub(super) fn blocked_threads(&self, period: Duration) -> Vec<String> {
         let switches_if_blocked = |task: &Path| {
-            let status = Status::read(&task.join("status"))?;
+            let status = ProcStatus::read(&task.join("status"))?;
             status.is_in_uninterruptible_wait().then(|| status.context_switches())
         };
         let tasks = self.list("task").unwrap_or_default().into_iter();

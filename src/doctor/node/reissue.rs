@@ -3,20 +3,20 @@
 use std::path::Path;
 
 use crate::base::text::shell::quote_path;
-use crate::base::tls::Chain;
+use crate::base::tls::CertificateChain;
 use crate::deployment::server_config::Flag;
-use crate::deployment::{Installer, Settings};
+use crate::deployment::{Installer, MemberSettings};
 use crate::doctor::certificate::Defect;
-use crate::doctor::repair::{Deployment, Kubeadm, Member, Plan, as_one, set_aside};
+use crate::doctor::repair::{Deployment, Kubeadm, RepairMember, RepairPlan, as_one, set_aside};
 
 pub(in crate::doctor) fn plan(
-    member: &Member,
-    settings: &Settings,
+    member: &RepairMember,
+    settings: &MemberSettings,
     role: &str,
     defect: &Defect,
     file: &Path,
-    chain: &Chain,
-) -> Plan {
+    chain: &CertificateChain,
+) -> RepairPlan {
     if let Some(plan) = plan_for_any_installer(defect, file) {
         return plan;
     }
@@ -38,7 +38,7 @@ pub(in crate::doctor) fn plan(
         _ => "Reissue",
     };
     // The JSON gateway presents the server certificate as a client.
-    Plan::manual(format!(
+    RepairPlan::manual(format!(
         "{check} {} from the cluster's CA{names}, with the same subject, and the usages serverAuth \
          and clientAuth. A running etcd loads it without a restart.",
         file.display()
@@ -46,14 +46,14 @@ pub(in crate::doctor) fn plan(
 }
 
 /// Returns `None` unless the defect has the same repair under every installer.
-fn plan_for_any_installer(defect: &Defect, file: &Path) -> Option<Plan> {
+fn plan_for_any_installer(defect: &Defect, file: &Path) -> Option<RepairPlan> {
     Some(match defect {
-        Defect::AuthorityExpiry(_) => Plan::manual(
+        Defect::AuthorityExpiry(_) => RepairPlan::manual(
             "Sign the CA certificate again with its existing key, copy it to every member and \
              client, and restart the members. \"Renew the CA\" in docs/guides/certificates.md has \
              the commands.",
         ),
-        Defect::NotYetValid(_) => Plan::manual(
+        Defect::NotYetValid(_) => RepairPlan::manual(
             "Correct this node's clock. If the clock is right, reissue the certificate.",
         ),
         Defect::NotAllowed { flag, names } => {
@@ -62,7 +62,7 @@ fn plan_for_any_installer(defect: &Defect, file: &Path) -> Option<Plan> {
             } else {
                 "an alternative name"
             };
-            Plan::manual(format!(
+            RepairPlan::manual(format!(
                 "Reissue {} from the cluster's CA with {} as {place}, and with its present hosts \
                  and usages. A running etcd loads it without a restart.",
                 file.display(),
@@ -73,7 +73,12 @@ fn plan_for_any_installer(defect: &Defect, file: &Path) -> Option<Plan> {
     })
 }
 
-fn plan_for_kubeadm(settings: &Settings, role: &str, defect: &Defect, file: &Path) -> Plan {
+fn plan_for_kubeadm(
+    settings: &MemberSettings,
+    role: &str,
+    defect: &Defect,
+    file: &Path,
+) -> RepairPlan {
     let pki = file.ancestors().nth(2).unwrap_or(file);
     let cert_dir = if pki.ends_with("etc/kubernetes/pki") {
         String::new()
@@ -86,32 +91,35 @@ fn plan_for_kubeadm(settings: &Settings, role: &str, defect: &Defect, file: &Pat
         let text = format!(
             "Create a new {role} certificate. Add --config if you have a kubeadm configuration."
         );
-        return Plan::manual("Check that ca.crt is the same as on the other nodes.")
-            .then(Plan::shell("Set the old certificate and its key aside.", [as_one(&old)]))
-            .then(Plan::shell(text, [format!("kubeadm init phase certs etcd-{role}{cert_dir}")]));
+        return RepairPlan::manual("Check that ca.crt is the same as on the other nodes.")
+            .then(RepairPlan::shell("Set the old certificate and its key aside.", [as_one(&old)]))
+            .then(RepairPlan::shell(
+                text,
+                [format!("kubeadm init phase certs etcd-{role}{cert_dir}")],
+            ));
     };
     // kubeadm issues its certificates together, so they usually expire together.
-    let client = Chain::read(&pki.join("apiserver-etcd-client.crt"));
+    let client = CertificateChain::read(&pki.join("apiserver-etcd-client.crt"));
     if client.is_ok_and(|chain| chain.leaf.not_after < expiry.now) {
         let restart = match Kubeadm::of(settings) {
             Some(kubeadm) => kubeadm.restart_control_plane(),
-            None => Plan::manual("Restart the control plane."),
+            None => RepairPlan::manual("Restart the control plane."),
         };
         let text =
             "The API server's certificate for etcd has expired too, so renew all certificates.";
-        return Plan::shell(text, [format!("kubeadm certs renew all{cert_dir}")])
+        return RepairPlan::shell(text, [format!("kubeadm certs renew all{cert_dir}")])
             .then(restart)
-            .then(Plan::manual("Replace any copies of admin.conf."));
+            .then(RepairPlan::manual("Replace any copies of admin.conf."));
     }
     let text = format!(
         "Renew the {role} certificate. `kubeadm certs check-expiration` lists any others that are \
          due."
     );
-    Plan::shell(text, [format!("kubeadm certs renew etcd-{role}{cert_dir}")])
+    RepairPlan::shell(text, [format!("kubeadm certs renew etcd-{role}{cert_dir}")])
 }
 
 /// With an external CA, kubeadm has no key to sign with.
-pub(super) fn kubeadm_can_sign(settings: &Settings, role: &str, file: &Path) -> bool {
+pub(super) fn kubeadm_can_sign(settings: &MemberSettings, role: &str, file: &Path) -> bool {
     settings.installer == Some(Installer::Kubeadm)
         && file.ends_with(format!("etcd/{role}.crt"))
         && file.with_file_name("ca.key").symlink_metadata().is_ok()

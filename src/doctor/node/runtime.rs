@@ -3,13 +3,13 @@
 use std::time::Duration;
 
 use super::findings::Findings;
-use super::member::Member;
+use super::member::ExaminedMember;
 use crate::base::calendar::Timestamp;
 use crate::base::causes::CauseId;
-use crate::base::container::State;
-use crate::deployment::Settings;
+use crate::base::container::WorkloadState;
+use crate::deployment::MemberSettings;
 use crate::deployment::server_log::Time;
-use crate::doctor::Start;
+use crate::doctor::StartForecast;
 use crate::doctor::repair::Procedure;
 
 /// The kubelet also regards a crash loop as over when the container has run for this long.
@@ -22,30 +22,35 @@ const SIGNAL_BASE: i64 = 128;
 const MIN_UPTIME: Duration = Duration::from_secs(5);
 
 /// Returns whether the runtime shows that etcd got past its start.
-pub(super) fn is_up(settings: &Settings, now: Time) -> bool {
+pub(super) fn is_up(settings: &MemberSettings, now: Time) -> bool {
     settings.state.as_ref().is_some_and(|state| {
         let uptime = state.started.zip(now.utc()).map(|(started, now)| now.since(started));
         state.is_running && uptime.is_none_or(|uptime| uptime >= MIN_UPTIME)
     })
 }
 
-pub(super) fn has_just_restarted(state: &State, now: Time) -> bool {
+pub(super) fn has_just_restarted(state: &WorkloadState, now: Time) -> bool {
     state.restarts > 0 && state.started.zip(now.utc()).is_some_and(|(at, now)| is_recent(at, now))
 }
 
-pub(super) fn is_paused(settings: &Settings) -> bool {
+pub(super) fn is_paused(settings: &MemberSettings) -> bool {
     settings.state.as_ref().is_some_and(|state| state.status == "paused")
 }
 
 /// `is_explained` says whether the data or the log shows why etcd fails.
-pub(super) fn check(member: &Member<'_>, is_explained: bool, found: &mut Findings) {
+pub(super) fn check(member: &ExaminedMember<'_>, is_explained: bool, found: &mut Findings) {
     let Some(state) = &member.settings.state else { return };
     let subject = member.settings.workload.as_ref().map_or("the Pod".into(), ToString::to_string);
     // In these two states, etcd does not get to run, so its earlier exits do not matter.
     if let Some(obstacle) = &state.obstacle {
         let text = format!("{subject} cannot start: {obstacle}");
         let repair = "Correct what that message names. This failure does not concern etcd's data.";
-        return found.fault(CauseId::StarterFailed, Start::Fails, text, Procedure::new(repair, []));
+        return found.fault(
+            CauseId::StarterFailed,
+            StartForecast::Fails,
+            text,
+            Procedure::new(repair, []),
+        );
     }
     if is_paused(member.settings) {
         found.is_inconclusive = true;
@@ -67,7 +72,7 @@ pub(super) fn check(member: &Member<'_>, is_explained: bool, found: &mut Finding
         let text = format!("{history}; {reason}");
         // A kill is only a symptom if another fault is known, and it is over if etcd runs steadily.
         if is_unstable && !is_explained {
-            found.fault(cause, Start::Unknown, text, Procedure::new(repair, []));
+            found.fault(cause, StartForecast::Unknown, text, Procedure::new(repair, []));
         } else {
             found.warnings.push(text);
         }
@@ -75,7 +80,7 @@ pub(super) fn check(member: &Member<'_>, is_explained: bool, found: &mut Finding
         let text = format!("{history}; the doctor found no error of etcd that explains this");
         let repair =
             "Read the end of the container's log. A start script may fail before it runs etcd.";
-        found.fault(CauseId::MemberDown, Start::Unknown, text, Procedure::new(repair, []));
+        found.fault(CauseId::MemberDown, StartForecast::Unknown, text, Procedure::new(repair, []));
     } else if is_unstable {
         found.warnings.push(history);
     }
@@ -88,7 +93,7 @@ struct Kill {
     repair: &'static str,
 }
 
-fn last_kill(state: &State, now: Timestamp) -> Option<Kill> {
+fn last_kill(state: &WorkloadState, now: Timestamp) -> Option<Kill> {
     if state.last_exit.is_some_and(|exit| exit.is_out_of_memory) {
         return Some(Kill {
             cause: CauseId::OutOfMemory,
@@ -107,7 +112,7 @@ fn last_kill(state: &State, now: Timestamp) -> Option<Kill> {
 }
 
 /// An end by a signal does not count, because that is how an operator stops a container.
-fn has_failed(state: &State) -> bool {
+fn has_failed(state: &WorkloadState) -> bool {
     let has_error_code = state.last_exit.is_some_and(|exit| (1..SIGNAL_BASE).contains(&exit.code));
     state.is_restarting || (!state.is_running && has_error_code)
 }

@@ -2,17 +2,17 @@
 
 use super::findings::Findings;
 use super::log::{Log, on};
-use super::member::Member;
+use super::member::ExaminedMember;
 use crate::base::causes::CauseId;
 use crate::base::container::Workload;
 use crate::base::text::shell::quote;
 use crate::deployment::Installer;
 use crate::deployment::server_log::StarterError;
-use crate::doctor::Start;
+use crate::doctor::StartForecast;
 use crate::doctor::repair::Procedure;
 
 /// Names the log of the program that starts and stops etcd.
-pub(super) fn log_of(member: &Member<'_>) -> String {
+pub(super) fn log_of(member: &ExaminedMember<'_>) -> String {
     let settings = member.settings;
     let unit = settings.installer.and_then(Installer::supervisor).or(settings.unit.as_deref());
     match (&settings.workload, unit) {
@@ -32,7 +32,7 @@ pub(super) fn log_of(member: &Member<'_>) -> String {
 
 /// `is_explained` says whether the files or etcd's own records show why it is down.
 pub(super) fn check_starter(
-    member: &Member<'_>,
+    member: &ExaminedMember<'_>,
     errors: &[StarterError],
     is_explained: bool,
     found: &mut Findings,
@@ -59,11 +59,11 @@ pub(super) fn check_starter(
     }
     let repair =
         format!("{} The details are in {}.", CauseId::StarterFailed.entry().repair, log_of(member));
-    found.fault(CauseId::StarterFailed, Start::Unknown, text, Procedure::new(repair, []));
+    found.fault(CauseId::StarterFailed, StartForecast::Unknown, text, Procedure::new(repair, []));
 }
 
 /// Judges a member whose files and log show no fault.
-pub(super) fn check_down(member: &Member<'_>, found: &mut Findings) {
+pub(super) fn check_down(member: &ExaminedMember<'_>, found: &mut Findings) {
     // A container runtime knows better how the process ended.
     if member.is_running()
         || member.settings.state.is_some()
@@ -96,5 +96,5 @@ pub(super) fn check_down(member: &Member<'_>, found: &mut Findings) {
     };
     let text = format!("{name} is not running, and the doctor found no cause; {evidence}");
     let repair = format!("Keep the data. Read {next}, and look for a kill in `journalctl -k`.");
-    found.fault(CauseId::MemberDown, Start::Unknown, text, Procedure::new(repair, []));
+    found.fault(CauseId::MemberDown, StartForecast::Unknown, text, Procedure::new(repair, []));
 }

@@ -4,19 +4,24 @@ use std::collections::BTreeMap;
 
 use super::findings::Findings;
 use super::log::{Log, cite, on};
-use super::member::Member;
+use super::member::ExaminedMember;
 use super::supervisor;
 use crate::base::causes::CauseId;
 use crate::base::text::count;
-use crate::base::tls::Chain;
+use crate::base::tls::CertificateChain;
 use crate::deployment::credentials;
 use crate::deployment::server_config::Flag;
-use crate::deployment::server_log::{Phase, Problem};
+use crate::deployment::server_log::{LogProblem, ProblemPhase};
 
 const MAX_UNKNOWN_WARNINGS: usize = 3;
 const MIN_RESTARTS_IN_LOOP: u64 = 3;
 
-pub(super) fn check(member: &Member<'_>, log: &Log<'_>, is_failing: bool, found: &mut Findings) {
+pub(super) fn check(
+    member: &ExaminedMember<'_>,
+    log: &Log<'_>,
+    is_failing: bool,
+    found: &mut Findings,
+) {
     let name = member.name;
     let mut latest = BTreeMap::new();
     let mut problems: Vec<_> = log.current().filter(|it| !found.has(it.kind)).collect();
@@ -51,18 +56,18 @@ pub(super) fn check(member: &Member<'_>, log: &Log<'_>, is_failing: bool, found:
 ///
 /// etcd uses the common name of a client certificate as the user name. It logs an error if that
 /// user does not exist.
-fn may_be_own_request(member: &Member<'_>, problem: &Problem) -> bool {
+fn may_be_own_request(member: &ExaminedMember<'_>, problem: &LogProblem) -> bool {
     // The doctor never writes.
     let is_read = problem.kind == CauseId::UnknownUser && !problem.has_denied_write;
     if !is_read || !member.settings.is_on(Flag::ClientCertAuth) {
         return false;
     }
     let Some([certificate, _]) = credentials(member.settings).client else { return false };
-    Chain::read(&certificate)
+    CertificateChain::read(&certificate)
         .is_ok_and(|chain| chain.leaf.common_name.as_deref() == problem.user.as_deref())
 }
 
-fn describe(name: &str, problem: &Problem) -> String {
+fn describe(name: &str, problem: &LogProblem) -> String {
     let what = match (&problem.peer, &problem.addresses[..]) {
         (Some(peer), _) if problem.kind == CauseId::UnreachablePeer => {
             format!("it could not reach {peer} at its peer URL")
@@ -82,11 +87,11 @@ fn describe(name: &str, problem: &Problem) -> String {
 }
 
 /// A series of restarts is over only when a process has run for much longer than the earlier ones.
-fn may_be_looping(member: &Member<'_>, log: &Log<'_>, problem: &Problem) -> bool {
+fn may_be_looping(member: &ExaminedMember<'_>, log: &Log<'_>, problem: &LogProblem) -> bool {
     let span = &problem.span;
     // A container runtime counts only its own restarts.
     let is_manual = member.settings.state.as_ref().is_some_and(|state| state.restarts == 0);
-    (problem.kind == CauseId::RestartLoop || problem.phase == Phase::Exit)
+    (problem.kind == CauseId::RestartLoop || problem.phase == ProblemPhase::Exit)
         && span.count >= MIN_RESTARTS_IN_LOOP
         && member.is_running()
         && !is_manual

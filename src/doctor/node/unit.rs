@@ -6,17 +6,17 @@ use std::path::Path;
 use std::process::{Command, Stdio};
 
 use super::findings::Findings;
-use super::member::Member;
+use super::member::ExaminedMember;
 use crate::base::causes::CauseId;
-use crate::deployment::{Requirement, Root, UnitNeed, read_named};
-use crate::doctor::Start;
+use crate::deployment::{NodeRoot, Requirement, UnitNeed, read_named};
+use crate::doctor::StartForecast;
 use crate::doctor::repair::Procedure;
 
 /// systemd looks here for a program without a directory.
 const SEARCH_PATH: [&str; 6] =
     ["/usr/local/sbin", "/usr/local/bin", "/usr/sbin", "/usr/bin", "/sbin", "/bin"];
 
-pub(super) fn check(member: &Member<'_>, found: &mut Findings) {
+pub(super) fn check(member: &ExaminedMember<'_>, found: &mut Findings) {
     let settings = member.settings;
     let is_elsewhere = member.may_be_copy() || (member.data_dir.is_some() && !member.is_in_place());
     for need in &settings.unit_needs {
@@ -42,7 +42,7 @@ pub(super) fn check(member: &Member<'_>, found: &mut Findings) {
             Some(false) => {
                 let text = format!("systemd cannot start the unit: {name} in {key} {problem}");
                 let repair = Procedure::new(advise(need, &settings.all_places()), []);
-                found.fault(CauseId::StarterFailed, Start::Fails, text, repair);
+                found.fault(CauseId::StarterFailed, StartForecast::Fails, text, repair);
                 continue;
             }
         };
@@ -51,7 +51,7 @@ pub(super) fn check(member: &Member<'_>, found: &mut Findings) {
 }
 
 /// Returns `None` if the doctor cannot tell.
-fn exists(UnitNeed { name, kind, .. }: &UnitNeed, root: &Root) -> Option<bool> {
+fn exists(UnitNeed { name, kind, .. }: &UnitNeed, root: &NodeRoot) -> Option<bool> {
     match kind {
         Requirement::Path => root.locate(name).try_exists().ok(),
         Requirement::Program => {
@@ -73,7 +73,7 @@ fn is_program(path: &Path) -> Option<bool> {
 }
 
 /// An account that `/etc` lacks can come from a directory service, which `getent` asks.
-fn has_account(database: &str, name: &str, root: &Root) -> Option<bool> {
+fn has_account(database: &str, name: &str, root: &NodeRoot) -> Option<bool> {
     const NOT_FOUND: i32 = 2;
     if root.directory().is_some() {
         let text = read_named(&root.locate(format!("/etc/{database}"))).ok()?;

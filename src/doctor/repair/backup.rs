@@ -3,7 +3,7 @@
 use std::path::PathBuf;
 
 use super::disk::placeholder_note;
-use super::{Fix, Member, Plan, Presence, Storage, unused};
+use super::{DataPersistence, Fix, MemberPresence, RepairMember, RepairPlan, unused};
 use crate::base::text::shell::quote_path;
 
 /// Whether a plan can save a member.
@@ -17,13 +17,17 @@ enum Chance {
 }
 
 /// A plan that `stops_cluster` is also meant for a cluster without a quorum.
-fn chance(member: &Member, stops_cluster: bool) -> Chance {
+fn chance(member: &RepairMember, stops_cluster: bool) -> Chance {
     let state = &member.state;
     let cluster = state.cluster;
-    let is_only_copy = state.has_lost_file || matches!(member.site.storage, Storage::Volatile(_));
+    let is_only_copy =
+        state.has_lost_file || matches!(member.site.storage, DataPersistence::Volatile(_));
     let lacks_quorum =
         cluster.view.map_or(stops_cluster && cluster.voters > 1, |it| !it.has_quorum);
-    if matches!(state.presence, Presence::Down | Presence::Displaced | Presence::Silent) {
+    if matches!(
+        state.presence,
+        MemberPresence::Down | MemberPresence::Displaced | MemberPresence::Silent
+    ) {
         return Chance::None;
     }
     // A learner rejects logins.
@@ -33,12 +37,12 @@ fn chance(member: &Member, stops_cluster: bool) -> Chance {
     if cluster.needs_login && lacks_quorum && !is_only_copy {
         return Chance::IfQuorum;
     }
-    if state.presence == Presence::Unknown { Chance::IfRunning } else { Chance::Good }
+    if state.presence == MemberPresence::Unknown { Chance::IfRunning } else { Chance::Good }
 }
 
-pub(super) fn save(member: &Member, stops_cluster: bool) -> Plan {
+pub(super) fn save(member: &RepairMember, stops_cluster: bool) -> RepairPlan {
     let remark = match chance(member, stops_cluster) {
-        Chance::None => return Plan::empty(),
+        Chance::None => return RepairPlan::empty(),
         Chance::IfRunning => return save_by_hand(member, "answers", ""),
         Chance::IfQuorum => {
             let otherwise = " Otherwise, no password login works, so go on: its files are kept.";
@@ -47,47 +51,51 @@ pub(super) fn save(member: &Member, stops_cluster: bool) -> Plan {
         Chance::Good if member.state.has_lost_file => {
             " Do not stop it before that, because its database file is gone."
         }
-        Chance::Good if member.state.presence == Presence::Runs => {
+        Chance::Good if member.state.presence == MemberPresence::Runs => {
             " Skip this only if it answers no client."
         }
         Chance::Good => "",
     };
-    Plan::ekctl(format!("Save the data of {}.{remark}", member.identity.name), [member.backup()])
-        .via(&[member.state.id])
-        .then(copy_open_file(member))
+    RepairPlan::ekctl(
+        format!("Save the data of {}.{remark}", member.identity.name),
+        [member.backup()],
+    )
+    .via(&[member.state.id])
+    .then(copy_open_file(member))
 }
 
 /// `condition` continues the sentence "If the member still".
-fn save_by_hand(member: &Member, condition: &str, otherwise: &str) -> Plan {
+fn save_by_hand(member: &RepairMember, condition: &str, otherwise: &str) -> RepairPlan {
     let text = format!(
         "If {} still {condition}, save its data with `ekctl {}` and its client URL in \
          --endpoints.{otherwise}",
         member.identity.name,
         member.backup()
     );
-    Plan::note(placeholder_note(&member.backup_file()).unwrap_or_default()).then(Plan::manual(text))
+    RepairPlan::note(placeholder_note(&member.backup_file()).unwrap_or_default())
+        .then(RepairPlan::manual(text))
 }
 
 /// Saves a member that answers by now, even if the plan had to start it.
-pub(super) fn save_history(member: &Member) -> Plan {
+pub(super) fn save_history(member: &RepairMember) -> RepairPlan {
     let remark = match member.state.disk.free.data {
         Some(_) => "",
         None => " Use another disk than etcd's if you can, because the next step needs room there.",
     };
     let text = format!("Save the data of {}.{remark}", member.identity.name);
-    Plan::ekctl(text, [member.backup()]).via(&[member.state.id])
+    RepairPlan::ekctl(text, [member.backup()]).via(&[member.state.id])
 }
 
 /// An export and a login need a quorum. Without one, nothing changes the database, so a copy is
 /// consistent.
-fn copy_open_file(member: &Member) -> Plan {
+fn copy_open_file(member: &RepairMember) -> RepairPlan {
     let state = &member.state;
     let needs_quorum = state.needs_export() || state.cluster.needs_login;
     if !needs_quorum {
-        return Plan::empty();
+        return RepairPlan::empty();
     }
-    let Some(file) = &state.open_file else { return Plan::empty() };
-    Plan::note(format!(
+    let Some(file) = &state.open_file else { return RepairPlan::empty() };
+    RepairPlan::note(format!(
         "Run `cp {} {}` instead if that fails for lack of a quorum, and give the copy to \
          `ekutl salvage` with --base.",
         quote_path(file),
@@ -96,26 +104,26 @@ fn copy_open_file(member: &Member) -> Plan {
 }
 
 /// Checks that the cluster has every key that [`save`] has saved.
-pub(super) fn compare(member: &Member, stops_cluster: bool) -> Plan {
+pub(super) fn compare(member: &RepairMember, stops_cluster: bool) -> RepairPlan {
     let name = &member.identity.name;
     match chance(member, stops_cluster) {
         Chance::Good => find_missing_keys(member, member.backup_file()),
-        Chance::IfQuorum if member.state.runs() => Plan::manual(format!(
+        Chance::IfQuorum if member.state.runs() => RepairPlan::manual(format!(
             "If you saved {name}, check that the other members have its keys with `ekctl {}`.",
             Fix::FindMissing { data: member.backup_file() }
         )),
-        _ => Plan::empty(),
+        _ => RepairPlan::empty(),
     }
 }
 
 /// Fails if `data` has keys that the cluster lacks, and says how to go on.
-pub(crate) fn find_missing_keys(member: &Member, data: PathBuf) -> Plan {
+pub(crate) fn find_missing_keys(member: &RepairMember, data: PathBuf) -> RepairPlan {
     let name = &member.identity.name;
     let mut check = format!("Check that the other members have every key of {name}.");
-    if member.state.presence == Presence::Runs && !member.state.has_lost_file {
+    if member.state.presence == MemberPresence::Runs && !member.state.has_lost_file {
         check += " Skip this if you had to skip its backup.";
     }
-    Plan::ekctl(check, [Fix::FindMissing { data }]).then(Plan::note(format!(
+    RepairPlan::ekctl(check, [Fix::FindMissing { data }]).then(RepairPlan::note(format!(
         "If that check fails, only {name} has the keys with -. Go on if clients have deleted them, \
          or if their names are damaged. Otherwise, you can rebuild the cluster from {name} with \
          `ekutl doctor --quorum-lost DIR`, but that loses the keys with + and the others' values \

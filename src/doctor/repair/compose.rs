@@ -6,7 +6,7 @@ use std::sync::LazyLock;
 use regex::Regex;
 use serde_json::Value;
 
-use super::Plan;
+use super::RepairPlan;
 use super::container::Container;
 use super::shell::or_fail;
 use crate::base::container::ComposeFile;
@@ -76,15 +76,16 @@ impl Compose {
 
     /// Creates `container` again. A path can depend on a variable or on `~`, which may differ in
     /// the user's shell, so checks come before the start.
-    pub(super) fn recreate(&self, container: &Container, text: String) -> Plan {
+    pub(super) fn recreate(&self, container: &Container, text: String) -> RepairPlan {
         let checks = self.mounts.iter().map(|(field, value)| {
             let message = format!("Compose would not mount {value}; {ADVICE}");
             let check = self.expect(&format!("\"{field}\": {}", Value::from(&**value)), &message);
-            Plan::shell(format!("Check that Compose would still mount {value}."), [check])
+            RepairPlan::shell(format!("Check that Compose would still mount {value}."), [check])
         });
         let mode = if self.directory.is_empty() { "-d" } else { "--no-start" };
         let up = format!("{} up {mode} --no-deps --force-recreate {}", self.command, self.service);
-        let plan = checks.fold(Plan::empty(), Plan::then).then(Plan::shell(text, [up]));
+        let plan =
+            checks.fold(RepairPlan::empty(), RepairPlan::then).then(RepairPlan::shell(text, [up]));
         if self.directory.is_empty() {
             return plan;
         }
@@ -99,12 +100,14 @@ impl Compose {
             );
             let check =
                 or_fail(format!("{inspect} | tr ']\\n' '  ' | grep -qF -e {whole}"), &message);
-            Plan::shell(
+            RepairPlan::shell(
                 format!("Check that it still has {setting}, which gives its data directory."),
                 [check],
             )
         });
-        checks.fold(plan, Plan::then).then(Plan::shell("Start it.", [container.command("start")]))
+        checks
+            .fold(plan, RepairPlan::then)
+            .then(RepairPlan::shell("Start it.", [container.command("start")]))
     }
 }
 

@@ -3,8 +3,8 @@
 use std::path::{Path, PathBuf};
 
 use super::compose::Compose;
-use super::{Deployment, Files, Plan, Site, Storage, as_one, rename, unused};
-use crate::base::container::{self, Volume};
+use super::{DataPersistence, Deployment, FileAccess, RepairPlan, Site, as_one, rename, unused};
+use crate::base::container::{self, ContainerVolume};
 use crate::base::text::shell::{quote, quote_path};
 use crate::deployment::server_config::image::bitnami;
 use crate::deployment::storage::is_supervised;
@@ -17,7 +17,7 @@ pub(crate) struct Container {
     /// The container was created with `--rm`.
     is_temporary: bool,
     /// The paths in the container that outlive it.
-    volumes: Vec<Volume>,
+    volumes: Vec<ContainerVolume>,
     started: String,
 }
 
@@ -25,12 +25,16 @@ pub(super) fn site(found: &container::Container, data: Option<&Path>) -> Site {
     site_with(found, found.volumes(), data)
 }
 
-fn site_with(found: &container::Container, volumes: Vec<Volume>, data: Option<&Path>) -> Site {
+fn site_with(
+    found: &container::Container,
+    volumes: Vec<ContainerVolume>,
+    data: Option<&Path>,
+) -> Site {
     let container::Container { engine, name, inspect, .. } = found;
     let program = engine.program;
     let files = inspect.compose_label("project.config_files");
-    let volume = data.and_then(|data| Volume::holding(&volumes, data)).cloned();
-    let storage = Storage::of_container(found, &volumes, data);
+    let volume = data.and_then(|data| ContainerVolume::holding(&volumes, data)).cloned();
+    let storage = DataPersistence::of_container(found, &volumes, data);
     let container = Container {
         program,
         name: name.clone(),
@@ -65,7 +69,9 @@ impl Site {
     /// Returns the container and its data directory, if removing the container deletes the data.
     pub(super) fn data_on_no_volume(&self) -> Option<(&Container, &Path)> {
         match (&self.deployment, &self.files) {
-            (Deployment::Container(it), Files::Container { data, .. }) if !it.has_volume(data) => {
+            (Deployment::Container(it), FileAccess::Container { data, .. })
+                if !it.has_volume(data) =>
+            {
                 Some((it, data.as_path()))
             }
             _ => None,
@@ -78,37 +84,37 @@ impl Container {
         format!("{} {verb} {}", self.program, quote(&self.name))
     }
 
-    pub(super) fn stop(&self, name: &str) -> Plan {
+    pub(super) fn stop(&self, name: &str) -> RepairPlan {
         if self.is_temporary {
-            return Plan::manual(format!(
+            return RepairPlan::manual(format!(
                 "Copy the data of {name} with `{} cp`, because a stop deletes a container with \
                  --rm and its anonymous volumes. Then stop it.",
                 self.program
             ));
         }
-        Plan::shell(format!("Stop {name}."), [self.command("stop")])
+        RepairPlan::shell(format!("Stop {name}."), [self.command("stop")])
     }
 
-    pub(super) fn start(&self, name: &str) -> Plan {
+    pub(super) fn start(&self, name: &str) -> RepairPlan {
         if self.is_temporary {
-            return Plan::manual("Create the container again, with the same volumes.");
+            return RepairPlan::manual("Create the container again, with the same volumes.");
         }
-        Plan::shell(format!("Start {name}."), [self.command("start")])
+        RepairPlan::shell(format!("Start {name}."), [self.command("start")])
     }
 
-    pub(super) fn restart(&self, name: &str) -> Plan {
-        Plan::shell(format!("Restart {name}."), [self.command("restart")])
+    pub(super) fn restart(&self, name: &str) -> RepairPlan {
+        RepairPlan::shell(format!("Restart {name}."), [self.command("restart")])
     }
 
     /// A container keeps the settings that it was created with.
-    pub(super) fn recreate(&self) -> Plan {
+    pub(super) fn recreate(&self) -> RepairPlan {
         let text = format!(
             "Create the container {} again, with the new settings and the same volumes.",
             self.name
         );
         match &self.compose {
             Some(compose) => compose.recreate(self, text),
-            None => Plan::manual(text),
+            None => RepairPlan::manual(text),
         }
     }
 
@@ -123,7 +129,7 @@ impl Container {
 
     /// A volume can end with the container's process. [`Site::obstacle`] covers that.
     pub(super) fn has_volume(&self, data: &Path) -> bool {
-        Volume::holding(&self.volumes, data).is_some()
+        ContainerVolume::holding(&self.volumes, data).is_some()
     }
 
     /// Returns the start of a command that runs `ekutl` on this container's volumes.
@@ -142,8 +148,9 @@ impl Container {
         Some(format!("{run} busybox sh -c {}", quote(&script)))
     }
 
-    pub(super) fn image_note(&self, data: &Path) -> Plan {
-        let has_path = Volume::holding(&self.volumes, data).is_some_and(|it| it.source.is_some());
+    pub(super) fn image_note(&self, data: &Path) -> RepairPlan {
+        let has_path =
+            ContainerVolume::holding(&self.volumes, data).is_some_and(|it| it.source.is_some());
         let reason = if has_path {
             format!(
                 "This user cannot read the volume, so the commands need etcdkit's image. As root on the \
@@ -154,7 +161,7 @@ impl Container {
             "The volume has no lasting path on the host, so the commands need etcdkit's image."
                 .to_owned()
         };
-        Plan::note(format!(
+        RepairPlan::note(format!(
             "{reason} To use a backup, copy it to the volume with `{} cp`, and give its path there.",
             self.program
         ))
@@ -170,7 +177,7 @@ impl Container {
     }
 
     /// `cp` into a container merges directories, so the repaired data cannot go back that way.
-    pub(super) fn stop_and_copy(&self, name: &str, data: &Path) -> Plan {
+    pub(super) fn stop_and_copy(&self, name: &str, data: &Path) -> RepairPlan {
         let from = quote(&format!("{}:{}", self.name, data.display()));
         let copy = format!("{} cp {from} {}", self.program, quote_path(&self.copy_path()));
         let (verb, copy) = if self.is_temporary {
@@ -178,12 +185,13 @@ impl Container {
         } else {
             ("Stop", copy)
         };
-        Plan::shell(format!("{verb} {name}."), [self.command(&verb.to_lowercase())])
-            .then(Plan::shell("Its data is on no volume, so copy it out of the container.", [copy]))
+        RepairPlan::shell(format!("{verb} {name}."), [self.command(&verb.to_lowercase())]).then(
+            RepairPlan::shell("Its data is on no volume, so copy it out of the container.", [copy]),
+        )
     }
 
-    pub(super) fn recreate_with_volume(&self, data: &Path) -> Plan {
-        Plan::manual(format!(
+    pub(super) fn recreate_with_volume(&self, data: &Path) -> RepairPlan {
+        RepairPlan::manual(format!(
             "Give the copy to etcd's user, and create the container again with the volume {}:{}.",
             self.copy_path().display(),
             data.display()
@@ -197,7 +205,9 @@ mod tests {
 
     use super::*;
     use crate::base::container::inspect::Inspect;
-    use crate::doctor::repair::{Identity, Member, MemberState, Presence, Repair, Route};
+    use crate::doctor::repair::{
+        CommandRoute, MemberIdentity, MemberPresence, MemberState, Repair, RepairMember,
+    };
 
     #[test]
     fn unknown_supervisor_gets_a_backup_and_sentences() {
@@ -214,7 +224,7 @@ mod tests {
                 "Mounts": [{"Type": "volume", "Name": volume, "Destination": "/etcd"}],
             });
             let inspect: Inspect = serde_json::from_value(inspect).unwrap();
-            let volumes = Volume::list(&inspect, &[]);
+            let volumes = ContainerVolume::list(&inspect, &[]);
             let engine = Default::default();
             let found = container::Container {
                 engine,
@@ -222,14 +232,14 @@ mod tests {
                 inspect: inspect.into(),
                 note: None,
             };
-            let member = &Member {
-                identity: Identity::new(Some("m0"), &[], false),
+            let member = &RepairMember {
+                identity: MemberIdentity::new(Some("m0"), &[], false),
                 site: site_with(&found, volumes, Some("/etcd".as_ref())),
-                state: MemberState { presence: Presence::Answers, ..MemberState::default() },
+                state: MemberState { presence: MemberPresence::Answers, ..MemberState::default() },
             };
             let plan = Repair::Restart { member, has_new_settings: false, then: None }
                 .plan()
-                .finish(&|_, _| Route::default());
+                .finish(&|_, _| CommandRoute::default());
             assert!(plan.steps[0].commands[0].starts_with("ekctl snapshot save"), "{plan:?}");
             let next =
                 format!("{}{}\n", plan.steps[1].description, plan.steps[1].commands.concat());

@@ -2,7 +2,7 @@
 
 use super::container::Container;
 use super::stateful_set::StatefulSet;
-use super::{Kubeadm, Plan, Rancher};
+use super::{Kubeadm, Rancher, RepairPlan};
 use crate::base::text::shell::quote;
 
 #[derive(Debug, Clone, Default)]
@@ -24,11 +24,11 @@ pub(crate) enum Deployment {
 
 impl Deployment {
     /// Stops the member `name`, so that nothing restarts it.
-    pub(super) fn stop(&self, name: &str) -> Plan {
+    pub(super) fn stop(&self, name: &str) -> RepairPlan {
         match self {
-            Self::Unknown => Plan::manual(format!("Stop {name}, and whatever restarts it.")),
+            Self::Unknown => RepairPlan::manual(format!("Stop {name}, and whatever restarts it.")),
             Self::Systemd { unit } => {
-                Plan::shell(format!("As root, stop {name}."), [systemctl("stop", unit)])
+                RepairPlan::shell(format!("As root, stop {name}."), [systemctl("stop", unit)])
             }
             Self::Kubeadm(kubeadm) => kubeadm.stop(name),
             Self::Container(container) => container.stop(name),
@@ -38,36 +38,40 @@ impl Deployment {
     }
 
     /// Undoes [`Deployment::stop`].
-    pub(super) fn start(&self, name: &str) -> Plan {
+    pub(super) fn start(&self, name: &str) -> RepairPlan {
         let text = format!("Start {name}.");
         match self {
-            Self::Unknown => Plan::manual(format!("Start {name} with its usual settings.")),
-            Self::Systemd { unit } => Plan::shell(text, [systemctl("start", unit)]),
+            Self::Unknown => RepairPlan::manual(format!("Start {name} with its usual settings.")),
+            Self::Systemd { unit } => RepairPlan::shell(text, [systemctl("start", unit)]),
             Self::Kubeadm(kubeadm) => kubeadm.start(),
             Self::Container(container) => container.start(name),
             Self::StatefulSet(set) => set.start(),
-            Self::Rancher(rancher) => Plan::shell(text, [systemctl("start", rancher.service())]),
+            Self::Rancher(rancher) => {
+                RepairPlan::shell(text, [systemctl("start", rancher.service())])
+            }
         }
     }
 
     /// Restarts a member that the plan did not stop.
-    pub(super) fn restart(&self, name: &str, has_new_settings: bool) -> Plan {
+    pub(super) fn restart(&self, name: &str, has_new_settings: bool) -> RepairPlan {
         let text = format!("Restart {name}.");
         match self {
-            Self::Unknown => Plan::manual(text),
-            Self::Systemd { unit } => Plan::shell(
+            Self::Unknown => RepairPlan::manual(text),
+            Self::Systemd { unit } => RepairPlan::shell(
                 "Make systemd read the unit again.",
                 ["systemctl daemon-reload".to_owned()],
             )
-            .then(Plan::shell(text, [systemctl("restart", unit)])),
+            .then(RepairPlan::shell(text, [systemctl("restart", unit)])),
             Self::Kubeadm(kubeadm) if kubeadm.is_parked => kubeadm.start(),
             Self::Kubeadm(_) => {
-                Plan::note(format!("The kubelet then starts {name} within five minutes."))
+                RepairPlan::note(format!("The kubelet then starts {name} within five minutes."))
             }
             Self::Container(container) if has_new_settings => container.recreate(),
             Self::Container(container) => container.restart(name),
             Self::StatefulSet(set) => set.restart(),
-            Self::Rancher(rancher) => Plan::shell(text, [systemctl("restart", rancher.service())]),
+            Self::Rancher(rancher) => {
+                RepairPlan::shell(text, [systemctl("restart", rancher.service())])
+            }
         }
     }
 }

@@ -1,11 +1,11 @@
 //! Turns a plan into lines for a shell. No doctor can print a plan in another way.
 
-use super::{Command, Fix, Kind, Plan, Procedure, Step, disk, host, safeguards};
+use super::{Fix, Procedure, RepairCommand, RepairPlan, Step, StepKind, disk, host, safeguards};
 use crate::base::excerpt::Url;
 
 /// How an `ekctl` command reaches its members.
 #[derive(Debug, Clone, Default)]
-pub(crate) struct Route {
+pub(crate) struct CommandRoute {
     /// The flags that select the members.
     pub(crate) target: String,
     /// The flags for TLS and the login, each after a space.
@@ -18,7 +18,7 @@ pub(crate) struct Route {
     pub(crate) notes: Vec<String>,
 }
 
-impl Route {
+impl CommandRoute {
     fn use_placeholder(&mut self, word: &str) {
         self.target = format!("--endpoints {word}");
         self.notes.push(format!(
@@ -29,9 +29,9 @@ impl Route {
     }
 }
 
-impl Plan {
+impl RepairPlan {
     /// Adds the safeguards, the hosts, and the flags that `route` gives for a command and its members.
-    pub(crate) fn finish(self, route: &dyn Fn(&Fix, &[u64]) -> Route) -> Procedure {
+    pub(crate) fn finish(self, route: &dyn Fn(&Fix, &[u64]) -> CommandRoute) -> Procedure {
         let plan = host::announce_changes(safeguards::apply(self));
         // The checks and the backup must reach the same etcd as the change.
         let needs_certainty = !plan.only_reports();
@@ -42,8 +42,8 @@ impl Plan {
             let mut connection = String::new();
             for command in &part.commands {
                 let (fix, via) = match command {
-                    Command::Ekctl { fix, via } => (fix, via),
-                    Command::Shell(line) => {
+                    RepairCommand::Ekctl { fix, via } => (fix, via),
+                    RepairCommand::Shell(line) => {
                         lines.push(line.clone());
                         continue;
                     }
@@ -61,7 +61,7 @@ impl Plan {
                 lines.push(format!("ekctl {fix}{connection}"));
             }
             let kind = match part.fix() {
-                Some(Fix::Backup { .. } | Fix::Export { .. }) => Kind::Backup,
+                Some(Fix::Backup { .. } | Fix::Export { .. }) => StepKind::Backup,
                 _ => part.kind.clone(),
             };
             let step = Step { connection, ..Step::new(kind, &part.description, lines) };

@@ -1,7 +1,7 @@
 //! Says where each step of a plan runs. The nodes of a cluster have the same paths and units, so a
 //! command on the wrong node would succeed.
 
-use super::{Command, Deployment, Files, Kind, Member, Plan, Step};
+use super::{Deployment, FileAccess, RepairCommand, RepairMember, RepairPlan, Step, StepKind};
 
 /// The machine on which a step runs.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -16,14 +16,14 @@ pub(super) enum Host {
 
 impl Host {
     /// A container or a Pod is reached from the doctor's machine, and a sentence names its member.
-    fn of(member: &Member) -> Option<Self> {
+    fn of(member: &RepairMember) -> Option<Self> {
         use Deployment::{Kubeadm, Rancher, Systemd};
         if !matches!(member.site.deployment, Systemd { .. } | Kubeadm(_) | Rancher(_)) {
             return None;
         }
         Some(Self::Node {
             name: member.identity.label().to_owned(),
-            is_local: matches!(member.site.files, Files::Local { may_be_copy: false, .. }),
+            is_local: matches!(member.site.files, FileAccess::Local { may_be_copy: false, .. }),
         })
     }
 
@@ -41,9 +41,9 @@ impl Host {
     }
 }
 
-impl Plan {
+impl RepairPlan {
     /// Puts the actions on the node of `member`, except for the `ekctl` commands.
-    pub(super) fn on(self, member: &Member) -> Self {
+    pub(super) fn on(self, member: &RepairMember) -> Self {
         match Host::of(member) {
             Some(host) => self.on_host(&host),
             None => self,
@@ -52,7 +52,7 @@ impl Plan {
 
     pub(super) fn on_host(mut self, host: &Host) -> Self {
         for step in &mut self.steps {
-            if step.kind == Kind::Action && step.fix().is_none() {
+            if step.kind == StepKind::Action && step.fix().is_none() {
                 step.host.get_or_insert_with(|| host.clone());
             }
         }
@@ -60,7 +60,7 @@ impl Plan {
     }
 }
 
-impl Step<Command> {
+impl Step<RepairCommand> {
     fn runs_on(&self) -> Option<Host> {
         if self.host.is_none() && !self.commands.is_empty() {
             return Some(Host::Doctor);
@@ -70,7 +70,7 @@ impl Step<Command> {
 }
 
 /// Puts the host before each step that runs on another one than the step before it.
-pub(super) fn announce_changes(mut plan: Plan) -> Plan {
+pub(super) fn announce_changes(mut plan: RepairPlan) -> RepairPlan {
     let mut current = Host::Doctor;
     for step in &mut plan.steps {
         let Some(host) = step.runs_on() else { continue };

@@ -2,10 +2,10 @@
 
 use std::path::PathBuf;
 
-use super::{Plan, rename, unused};
+use super::{RepairPlan, rename, unused};
 use crate::base::disk::parent_of;
 use crate::base::text::shell::{quote, quote_path};
-use crate::deployment::{Installer, Settings};
+use crate::deployment::{Installer, MemberSettings};
 
 /// The kubelet reads the manifests at least every 20 seconds.
 const AWAIT_KUBELET: &str = "sleep 20";
@@ -25,7 +25,7 @@ struct Manifest<'p> {
 }
 
 impl Kubeadm {
-    pub(crate) fn of(settings: &Settings) -> Option<Self> {
+    pub(crate) fn of(settings: &MemberSettings) -> Option<Self> {
         let file = std::path::absolute(settings.files.first()?).ok()?;
         if settings.installer == Some(Installer::Kubeadm) {
             return Some(Self { manifests: parent_of(&file).to_owned(), is_parked: false });
@@ -37,17 +37,19 @@ impl Kubeadm {
     }
 
     /// Also stops the API server. It would keep its cache, and delay the kubelet by minutes.
-    pub(super) fn stop(&self, name: &str) -> Plan {
-        Plan::note(format!("The next commands stop {name} and the API server. Run them as root."))
-            .then(self.stop_pods(&["kube-apiserver", "etcd"]))
+    pub(super) fn stop(&self, name: &str) -> RepairPlan {
+        RepairPlan::note(format!(
+            "The next commands stop {name} and the API server. Run them as root."
+        ))
+        .then(self.stop_pods(&["kube-apiserver", "etcd"]))
     }
 
-    pub(super) fn start(&self) -> Plan {
+    pub(super) fn start(&self) -> RepairPlan {
         self.start_pods(&["etcd", "kube-apiserver"])
     }
 
     /// Restarts the other static Pods, which read some certificates only at their start.
-    pub(crate) fn restart_control_plane(&self) -> Plan {
+    pub(crate) fn restart_control_plane(&self) -> RepairPlan {
         let pods = ["kube-apiserver", "kube-controller-manager", "kube-scheduler"];
         self.stop_pods(&pods).then(self.start_pods(&pods))
     }
@@ -68,7 +70,7 @@ impl Kubeadm {
     }
 
     /// The manifest of the first node lists only that node, so etcd would found an empty cluster.
-    pub(super) fn configure_join(&self, cluster: Option<String>) -> Plan {
+    pub(super) fn configure_join(&self, cluster: Option<String>) -> RepairPlan {
         let manifest = self.parked("etcd");
         let is_plain = |list: &&String| {
             list.chars().all(|c| c.is_ascii_alphanumeric() || "=,:/.-_[]".contains(c))
@@ -88,30 +90,31 @@ impl Kubeadm {
         let manifest = quote_path(&manifest);
         let edit = format!("sed -i {} {manifest}", quote(&script));
         let check = format!("grep initial-cluster-state=existing {manifest}");
-        Plan::shell(format!("Make it join the existing cluster. {text}"), [edit])
-            .then(Plan::shell("Check that the manifest has changed.", [check]))
+        RepairPlan::shell(format!("Make it join the existing cluster. {text}"), [edit])
+            .then(RepairPlan::shell("Check that the manifest has changed.", [check]))
     }
 
-    fn stop_pods(&self, pods: &[&str]) -> Plan {
+    fn stop_pods(&self, pods: &[&str]) -> RepairPlan {
         let running = self.present(pods).filter(|it| !self.was_parked(it.pod));
         let moves = running.map(|Manifest { pod, active, parked }| {
-            Plan::shell(
+            RepairPlan::shell(
                 format!("Take the manifest of {pod} away from the kubelet."),
                 [rename(&active, &parked)],
             )
         });
-        let wait = Plan::shell("Wait until the kubelet has noticed.", [AWAIT_KUBELET.to_owned()]);
-        moves.fold(Plan::empty(), Plan::then).then(wait)
+        let wait =
+            RepairPlan::shell("Wait until the kubelet has noticed.", [AWAIT_KUBELET.to_owned()]);
+        moves.fold(RepairPlan::empty(), RepairPlan::then).then(wait)
     }
 
-    fn start_pods(&self, pods: &[&str]) -> Plan {
+    fn start_pods(&self, pods: &[&str]) -> RepairPlan {
         let moves = self.present(pods).map(|Manifest { pod, active, parked }| {
-            Plan::shell(
+            RepairPlan::shell(
                 format!("Put the manifest back, which starts {pod}."),
                 [rename(&parked, &active)],
             )
         });
-        moves.fold(Plan::empty(), Plan::then)
+        moves.fold(RepairPlan::empty(), RepairPlan::then)
     }
 
     /// The node of an external etcd has only etcd's manifest.

@@ -2,7 +2,9 @@
 
 use std::path::{Path, PathBuf};
 
-use super::{Deployment, Effect, MemberState, Plan, Storage, container, stateful_set};
+use super::{
+    DataPersistence, Deployment, MemberState, RepairPlan, StepEffect, container, stateful_set,
+};
 use crate::base::container::Workload;
 use crate::base::excerpt::Url;
 use crate::base::text::shell::{quote, quote_path};
@@ -13,45 +15,45 @@ const UNKNOWN_NAME: &str = "NAME";
 const UNKNOWN_URLS: &str = "PEER_URLS";
 
 #[derive(Debug, Clone)]
-pub(crate) struct Member {
-    pub(crate) identity: Identity,
+pub(crate) struct RepairMember {
+    pub(crate) identity: MemberIdentity,
     pub(crate) site: Site,
     pub(crate) state: MemberState,
 }
 
 /// Two values are equal if they stand for the same process. A plan can change a member's name.
-impl PartialEq for Member {
+impl PartialEq for RepairMember {
     fn eq(&self, other: &Self) -> bool {
         self.state.id == other.state.id && self.site.files == other.site.files
     }
 }
 
-impl Eq for Member {}
+impl Eq for RepairMember {}
 
-impl Member {
+impl RepairMember {
     /// Saves the member and says why there is no plan, if a restart could erase its data.
-    pub(super) fn obstacle(&self, name: &str, has_new_settings: bool) -> Option<Plan> {
-        Some(self.declare(Effect::Restart).then(self.site.obstacle(name, has_new_settings)?))
+    pub(super) fn obstacle(&self, name: &str, has_new_settings: bool) -> Option<RepairPlan> {
+        Some(self.declare(StepEffect::Restart).then(self.site.obstacle(name, has_new_settings)?))
     }
 
-    pub(super) fn stop(&self, name: &str) -> Plan {
-        self.declare(Effect::Stop).then(self.site.stop(name).on(self))
+    pub(super) fn stop(&self, name: &str) -> RepairPlan {
+        self.declare(StepEffect::Stop).then(self.site.stop(name).on(self))
     }
 
-    pub(super) fn restart(&self, name: &str, has_new_settings: bool) -> Plan {
-        self.declare(Effect::Restart).then(self.site.restart(name, has_new_settings).on(self))
+    pub(super) fn restart(&self, name: &str, has_new_settings: bool) -> RepairPlan {
+        self.declare(StepEffect::Restart).then(self.site.restart(name, has_new_settings).on(self))
     }
 }
 
 /// The name and peer URLs of a member. Placeholders stand for what is unknown.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) struct Identity {
+pub(crate) struct MemberIdentity {
     pub(crate) name: String,
     pub(crate) peer_urls: Vec<Url>,
     pub(crate) is_learner: bool,
 }
 
-impl Identity {
+impl MemberIdentity {
     pub(crate) fn new(name: Option<&str>, peer_urls: &[Url], is_learner: bool) -> Self {
         let name = name.filter(|name| !name.is_empty()).unwrap_or(UNKNOWN_NAME).to_owned();
         let peer_urls =
@@ -91,12 +93,12 @@ impl Identity {
         format!("--name {name} --initial-cluster {cluster} --initial-advertise-peer-urls {urls}")
     }
 
-    pub(super) fn placeholder_note(&self) -> Plan {
+    pub(super) fn placeholder_note(&self) -> RepairPlan {
         if self.is_known() {
-            return Plan::empty();
+            return RepairPlan::empty();
         }
         // A member has no name until it has joined, which a mistyped URL prevents.
-        Plan::note(
+        RepairPlan::note(
             "Fill in the capitalized words from the member's configuration. If the printed peer URL \
              differs from the configured one, use the configured one.",
         )
@@ -116,12 +118,12 @@ pub(crate) struct Site {
     pub(crate) deployment: Deployment,
     /// The operator or script that adds and removes the members.
     pub(crate) manager: Option<String>,
-    pub(crate) files: Files,
+    pub(crate) files: FileAccess,
     /// The files in which the user changes a setting.
     pub(crate) config: Option<String>,
     /// Those of them that are on this machine.
     pub(crate) config_files: Vec<PathBuf>,
-    pub(crate) storage: Storage,
+    pub(crate) storage: DataPersistence,
     /// The directory on the host of the container's data volume.
     pub(crate) volume: Option<PathBuf>,
 }
@@ -136,12 +138,12 @@ impl Site {
     }
 
     /// Says why there is no plan, if a restart of the member `name` could erase its data.
-    fn obstacle(&self, name: &str, has_new_settings: bool) -> Option<Plan> {
+    fn obstacle(&self, name: &str, has_new_settings: bool) -> Option<RepairPlan> {
         let reason = match self.storage {
-            Storage::Volatile(kind) => {
+            DataPersistence::Volatile(kind) => {
                 format!("The data of {name} is on {kind}, so a restart erases it")
             }
-            Storage::Unknown if has_new_settings && self.data_on_no_volume().is_none() => {
+            DataPersistence::Unknown if has_new_settings && self.data_on_no_volume().is_none() => {
                 format!(
                     "The doctor cannot tell whether the data of {name} is on a lasting volume, \
                      so a new container could be empty"
@@ -153,11 +155,11 @@ impl Site {
             "{reason}. Give it a lasting volume, and restore its backup there, as the guide \
              \"Back up and restore\" describes (docs/guides/backup-restore.md)."
         );
-        Some(Plan::manual(text).complete())
+        Some(RepairPlan::manual(text).complete())
     }
 
     /// Stops the member `name`, and saves data that would not outlive its container.
-    pub(super) fn stop(&self, name: &str) -> Plan {
+    pub(super) fn stop(&self, name: &str) -> RepairPlan {
         match self.data_on_no_volume() {
             Some((container, data)) => container.stop_and_copy(name, data),
             None => self.deployment.stop(name),
@@ -170,7 +172,7 @@ impl Site {
     }
 
     /// Undoes [`Site::stop`].
-    pub(super) fn start(&self, name: &str) -> Plan {
+    pub(super) fn start(&self, name: &str) -> RepairPlan {
         match self.data_on_no_volume() {
             Some((container, data)) => container.recreate_with_volume(data),
             None => self.deployment.start(name),
@@ -178,7 +180,7 @@ impl Site {
     }
 
     /// Starts a member after a membership change, with the settings that the doctor has read.
-    pub(super) fn resume(&self, name: &str) -> Plan {
+    pub(super) fn resume(&self, name: &str) -> RepairPlan {
         match self.deployment {
             Deployment::Systemd { .. } | Deployment::StatefulSet(_) => {
                 self.deployment.restart(name, false)
@@ -188,7 +190,7 @@ impl Site {
     }
 
     /// Restarts a member with its data.
-    fn restart(&self, name: &str, has_new_settings: bool) -> Plan {
+    fn restart(&self, name: &str, has_new_settings: bool) -> RepairPlan {
         if has_new_settings && let Some((container, data)) = self.data_on_no_volume() {
             return self.stop(name).then(container.recreate_with_volume(data));
         }
@@ -196,8 +198,8 @@ impl Site {
     }
 
     /// Restarts a running member with new settings. No later command can reach the old process.
-    pub(super) fn replace_process(&self, name: &str) -> Plan {
-        let (Deployment::Kubeadm(kubeadm), Files::Local { data, .. }) =
+    pub(super) fn replace_process(&self, name: &str) -> RepairPlan {
+        let (Deployment::Kubeadm(kubeadm), FileAccess::Local { data, .. }) =
             (&self.deployment, &self.files)
         else {
             return self.restart(name, true);
@@ -205,7 +207,7 @@ impl Site {
         let wait = format!("flock --wait 300 {} true", quote_path(&data.join(layout::DATABASE)));
         kubeadm
             .stop(name)
-            .then(Plan::shell("Wait until the old process has exited.", [wait]))
+            .then(RepairPlan::shell("Wait until the old process has exited.", [wait]))
             .then(kubeadm.start())
     }
 
@@ -221,7 +223,7 @@ impl Site {
 
 /// How the printed commands reach a member's data.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
-pub(crate) enum Files {
+pub(crate) enum FileAccess {
     /// No command can, as with an archive, a Pod or another node.
     #[default]
     Elsewhere,
@@ -232,12 +234,15 @@ pub(crate) enum Files {
 }
 
 /// Returns a sentence if this user cannot create files in `directory`.
-pub(super) fn access_note(directory: &Path) -> Plan {
+pub(super) fn access_note(directory: &Path) -> RepairPlan {
     use rustix::io::Errno;
     let remedy = match rustix::fs::access(directory, rustix::fs::Access::WRITE_OK) {
-        Ok(()) | Err(Errno::NOENT) => return Plan::empty(),
+        Ok(()) | Err(Errno::NOENT) => return RepairPlan::empty(),
         Err(Errno::ROFS) => "mount it writable",
         Err(_) => "run them as root",
     };
-    Plan::note(format!("The commands need write access to {}, so {remedy}.", directory.display()))
+    RepairPlan::note(format!(
+        "The commands need write access to {}, so {remedy}.",
+        directory.display()
+    ))
 }

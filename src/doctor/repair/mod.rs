@@ -11,7 +11,7 @@
 //! - It says so whenever a step runs on another [`host`] than the step before it.
 //! - It changes no membership that an operator or a start script manages.
 //!
-//! [`Plan::finish`] is the only way to print a plan. It adds the [`safeguards`], and hides an
+//! [`RepairPlan::finish`] is the only way to print a plan. It adds the [`safeguards`], and hides an
 //! address that could lead to another etcd. A [`Deployment`] has commands only for a known supervisor.
 //! The tests in `doctor::model` follow every kind of plan on a model of the cluster.
 
@@ -43,24 +43,24 @@ mod step;
 pub(super) use backup::find_missing_keys;
 pub(crate) use deployment::Deployment;
 pub(super) use disk::{Disk, FreeBytes};
-pub(crate) use finish::Route;
+pub(crate) use finish::CommandRoute;
 pub(crate) use fix::Fix;
 pub(super) use kubeadm::Kubeadm;
-pub(super) use member::{Files, Member, unique_name};
-pub(crate) use member::{Identity, Site};
-pub(super) use plan::{Plan, Repair, await_answer, check};
+pub(super) use member::{FileAccess, RepairMember, unique_name};
+pub(crate) use member::{MemberIdentity, Site};
+pub(super) use plan::{Repair, RepairPlan, await_answer, check};
 pub(crate) use procedure::Procedure;
 pub(crate) use quorum::QuorumView;
 pub(super) use quorum::{ClusterFacts, rescue, without_quorum};
 pub(crate) use rancher::Rancher;
 pub(super) use replace::{Replace, finish_join};
-pub(super) use restore::{Restore, Salvage, ZOMBIE_REPAIR};
+pub(super) use restore::{ClusterRestore, Salvage, ZOMBIE_REPAIR};
 pub(crate) use restore_command::{RestoreCommand, bump_flags};
-pub(super) use safeguards::Effect;
+pub(super) use safeguards::StepEffect;
 pub(super) use shell::{as_one, rename, set_aside, unused};
 pub(crate) use site::{find_site, linked_wal};
-pub(super) use space::{FreeSpace, RaiseQuota, Remedy};
-pub(super) use state::{MemberState, Presence};
-pub(crate) use step::{Command, Kind, Step};
+pub(super) use space::{FreeSpace, RaiseQuota, SpaceRemedy};
+pub(super) use state::{MemberPresence, MemberState};
+pub(crate) use step::{RepairCommand, Step, StepKind};
 
-use crate::deployment::storage::Storage;
+use crate::deployment::storage::DataPersistence;

@@ -1,32 +1,35 @@
 //! The repairs that the doctors choose from.
 
-use super::{Command, Effect, Fix, FreeSpace, Member, Procedure, RaiseQuota, Replace, Restore};
+use super::{
+    ClusterRestore, Fix, FreeSpace, Procedure, RaiseQuota, RepairCommand, RepairMember, Replace,
+    StepEffect,
+};
 use crate::base::excerpt::Url;
 
 /// A procedure whose `ekctl` commands have no connection flags yet.
-pub(crate) type Plan = Procedure<Command>;
+pub(crate) type RepairPlan = Procedure<RepairCommand>;
 
 pub(crate) enum Repair<'a> {
     /// Restart a member whose files or settings were corrected, and continue with `then`.
     Restart {
-        member: &'a Member,
+        member: &'a RepairMember,
         has_new_settings: bool,
-        then: Option<Plan>,
+        then: Option<RepairPlan>,
     },
     /// Give the member with this ID other peer URLs.
     Move {
-        member: &'a Member,
+        member: &'a RepairMember,
         id: u64,
         peer_urls: Vec<Url>,
     },
     FreeSpace(Box<FreeSpace>),
     RaiseQuota(RaiseQuota),
     Replace(Replace),
-    Restore(Box<Restore<'a>>),
+    Restore(Box<ClusterRestore<'a>>),
 }
 
 impl Repair<'_> {
-    pub(crate) fn plan(self) -> Plan {
+    pub(crate) fn plan(self) -> RepairPlan {
         match self {
             Self::Restart { member, has_new_settings, then } => {
                 member.obstacle("etcd", has_new_settings).unwrap_or_else(|| {
@@ -43,13 +46,13 @@ impl Repair<'_> {
     }
 }
 
-fn relocate(member: &Member, id: u64, peer_urls: Vec<Url>) -> Plan {
+fn relocate(member: &RepairMember, id: u64, peer_urls: Vec<Url>) -> RepairPlan {
     let name = &member.identity.name;
     let mut moved = member.clone();
     moved.identity.peer_urls.clone_from(&peer_urls);
     if member.identity.is_learner {
         let remove = vec![(member.clone(), format!("{id:x}"))];
-        return Plan::note("On older releases, an update breaks a learner, so add it anew.")
+        return RepairPlan::note("On older releases, an update breaks a learner, so add it anew.")
             .then(Replace { remove, add: vec![moved], ..Replace::default() }.plan());
     }
     if let Some(obstacle) = member.obstacle(name, false) {
@@ -64,33 +67,33 @@ fn relocate(member: &Member, id: u64, peer_urls: Vec<Url>) -> Plan {
     }
     let text = "Tell the other members its new peer URL. This refuses if the files are a copy of a \
         running member's.";
-    Plan::note(conditions)
-        .then(moved.declare(Effect::Move))
-        .then(Plan::ekctl(text, [Fix::UpdatePeerUrls { id, peer_urls }]))
+    RepairPlan::note(conditions)
+        .then(moved.declare(StepEffect::Move))
+        .then(RepairPlan::ekctl(text, [Fix::UpdatePeerUrls { id, peer_urls }]))
         .then(member.site.resume(name).on(member))
         // The cluster lists its old client URL until it has joined.
         .then(check().via(&[id]))
 }
 
-pub(crate) fn await_answer() -> Plan {
-    Plan::ekctl("Wait until etcd answers.", [Fix::AwaitAnswer])
+pub(crate) fn await_answer() -> RepairPlan {
+    RepairPlan::ekctl("Wait until etcd answers.", [Fix::AwaitAnswer])
 }
 
-pub(crate) fn check() -> Plan {
+pub(crate) fn check() -> RepairPlan {
     check_after("Wait until etcd is healthy.", false)
 }
 
 /// Also waits for the members that the commands do not connect to, after `added` have joined.
-pub(super) fn check_all(added: &[Member]) -> Plan {
+pub(super) fn check_all(added: &[RepairMember]) -> RepairPlan {
     // A learner fails every health check.
     if let Some(learner) = added.iter().map(|it| &it.identity).find(|it| it.is_learner) {
         let wait = format!("Wait until `ekctl member list` shows {} as started.", learner.name);
-        return Plan::manual(wait).then(check());
+        return RepairPlan::manual(wait).then(check());
     }
     check_after("Wait until all members are healthy.", true)
 }
 
-fn check_after(text: &str, whole_cluster: bool) -> Plan {
-    let verify = Plan::ekctl("Check the result.", [Fix::Verify { revision: 0 }]);
-    Plan::ekctl(text, [Fix::AwaitHealth { whole_cluster }]).then(verify).complete()
+fn check_after(text: &str, whole_cluster: bool) -> RepairPlan {
+    let verify = RepairPlan::ekctl("Check the result.", [Fix::Verify { revision: 0 }]);
+    RepairPlan::ekctl(text, [Fix::AwaitHealth { whole_cluster }]).then(verify).complete()
 }

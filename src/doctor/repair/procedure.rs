@@ -3,7 +3,7 @@
 use serde::ser::SerializeMap as _;
 use serde::{Serialize, Serializer};
 
-use super::{Command, Effect, Fix, Kind, Step};
+use super::{Fix, RepairCommand, Step, StepEffect, StepKind};
 
 /// The steps of one repair. `C` is a command, by default as a line for a shell.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -26,7 +26,7 @@ impl<C> Procedure<C> {
         description: impl Into<String>,
         commands: impl IntoIterator<Item = C>,
     ) -> Self {
-        Step::new(Kind::Action, description, Vec::from_iter(commands)).into()
+        Step::new(StepKind::Action, description, Vec::from_iter(commands)).into()
     }
 
     pub(crate) fn empty() -> Self {
@@ -34,12 +34,12 @@ impl<C> Procedure<C> {
     }
 
     pub(crate) fn note(text: impl Into<String>) -> Self {
-        Step::new(Kind::Note, text, Vec::new()).into()
+        Step::new(StepKind::Note, text, Vec::new()).into()
     }
 
     /// States the condition under which the following steps apply.
     pub(crate) fn option(text: impl Into<String>) -> Self {
-        Step::new(Kind::Option, text, Vec::new()).into()
+        Step::new(StepKind::Option, text, Vec::new()).into()
     }
 
     /// Marks the procedure as one that needs no further steps.
@@ -111,7 +111,7 @@ impl<C> Procedure<C> {
 /// The documented JSON is the first step, with the others in its field `then`.
 impl Serialize for Procedure {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        let blank = Step::new(Kind::Action, "", Vec::new());
+        let blank = Step::new(StepKind::Action, "", Vec::new());
         let (first, rest) = self.steps.split_first().unwrap_or((&blank, &[]));
         let mut map = serializer.serialize_map(None)?;
         map.serialize_entry("description", &first.description)?;
@@ -123,11 +123,13 @@ impl Serialize for Procedure {
     }
 }
 
-impl Procedure<Command> {
+impl Procedure<RepairCommand> {
     /// Returns whether the plan neither saves nor changes any data or member.
     pub(crate) fn only_reports(&self) -> bool {
         self.steps().filter_map(Step::fix).all(Fix::only_reports)
-            && !self.steps().any(|part| matches!(part.kind, Kind::Effect(Effect::Restore, _)))
+            && !self
+                .steps()
+                .any(|part| matches!(part.kind, StepKind::Effect(StepEffect::Restore, _)))
     }
 
     /// Returns advice without commands, for a state in which no plan is safe.
@@ -144,20 +146,24 @@ impl Procedure<Command> {
         description: impl Into<String>,
         lines: impl IntoIterator<Item = String>,
     ) -> Self {
-        Self::new(description, lines.into_iter().map(Command::Shell))
+        Self::new(description, lines.into_iter().map(RepairCommand::Shell))
     }
 
     pub(crate) fn ekctl(
         description: impl Into<String>,
         fixes: impl IntoIterator<Item = Fix>,
     ) -> Self {
-        Self::new(description, fixes.into_iter().map(|fix| Command::Ekctl { fix, via: Vec::new() }))
+        Self::new(
+            description,
+            fixes.into_iter().map(|fix| RepairCommand::Ekctl { fix, via: Vec::new() }),
+        )
     }
 
     /// Makes the last check fail below `revision`, unless the plan already knows its revision.
     pub(crate) fn expecting(mut self, revision: i64) -> Self {
         for command in self.steps.iter_mut().flat_map(|step| &mut step.commands) {
-            if let Command::Ekctl { fix: Fix::Verify { revision: unknown @ 0 }, .. } = command {
+            if let RepairCommand::Ekctl { fix: Fix::Verify { revision: unknown @ 0 }, .. } = command
+            {
                 *unknown = revision;
             }
         }
@@ -167,7 +173,7 @@ impl Procedure<Command> {
     /// Sends every `ekctl` command to the members with these IDs.
     pub(crate) fn via(mut self, members: &[u64]) -> Self {
         for command in self.steps.iter_mut().flat_map(|step| &mut step.commands) {
-            if let Command::Ekctl { via, .. } = command {
+            if let RepairCommand::Ekctl { via, .. } = command {
                 *via = members.to_vec();
             }
         }

@@ -1,6 +1,6 @@
 //! What a plan knows about the quorum, and the ways out of a lost one.
 
-use super::{Fix, Plan, Site, Storage, unused};
+use super::{DataPersistence, Fix, RepairPlan, Site, unused};
 
 /// What the doctor knows about a member's cluster.
 #[derive(Debug, Clone, Copy, Default)]
@@ -28,7 +28,7 @@ pub(crate) struct QuorumView {
 
 /// Says how to go on if a cluster has lost its quorum. Its members probably have the same storage.
 pub(crate) fn without_quorum<'a>(mut sites: impl Iterator<Item = &'a Site>) -> &'static str {
-    if sites.any(|site| matches!(site.storage, Storage::Volatile(_))) {
+    if sites.any(|site| matches!(site.storage, DataPersistence::Volatile(_))) {
         "do not stop a member that runs, because that erases its data; restore its `ekctl snapshot \
          save` on a lasting volume"
     } else {
@@ -38,16 +38,16 @@ pub(crate) fn without_quorum<'a>(mut sites: impl Iterator<Item = &'a Site>) -> &
 }
 
 /// Plans how to save the data of a running member without a quorum, if a stop would erase it.
-pub(crate) fn rescue(site: &Site) -> Option<Plan> {
-    let Storage::Volatile(kind) = site.storage else { return None };
-    let save = Plan::ekctl(
+pub(crate) fn rescue(site: &Site) -> Option<RepairPlan> {
+    let DataPersistence::Volatile(kind) = site.storage else { return None };
+    let save = RepairPlan::ekctl(
         format!(
             "Do not stop a member that runs, because its data is on {kind}. If it has ever served, \
              save a snapshot."
         ),
         [Fix::Backup { file: unused("rescued".as_ref(), ".db") }],
     );
-    Some(save.then(Plan::manual(
+    Some(save.then(RepairPlan::manual(
         "If the others run, open the network between the peer URLs in both directions. If most \
          have stopped and lost their data, restore the snapshot on lasting volumes, as the guide \
          \"Back up and restore\" describes (docs/guides/backup-restore.md).",

@@ -4,7 +4,7 @@ use std::path::{Path, PathBuf};
 
 use super::deployment::systemctl;
 use super::host::Host;
-use super::{Effect, Fix, Member, Plan, check, set_aside, unused};
+use super::{Fix, RepairMember, RepairPlan, StepEffect, check, set_aside, unused};
 use crate::base::text::shell::{quote, quote_path};
 
 #[derive(Debug, Clone)]
@@ -41,11 +41,11 @@ impl Rancher {
     }
 
     /// RKE2's etcd is a static Pod, which can outlive the service.
-    pub(super) fn stop(&self) -> Plan {
+    pub(super) fn stop(&self) -> RepairPlan {
         let text = format!("As root, stop {}.", self.program);
-        let stop = Plan::shell(text, [systemctl("stop", self.service())]);
+        let stop = RepairPlan::shell(text, [systemctl("stop", self.service())]);
         match self.program {
-            "rke2" => stop.then(Plan::shell(
+            "rke2" => stop.then(RepairPlan::shell(
                 "Stop etcd and all other Pods there.",
                 ["rke2-killall.sh".to_owned()],
             )),
@@ -53,7 +53,7 @@ impl Rancher {
         }
     }
 
-    pub(super) fn remove(&self, name: &str) -> Plan {
+    pub(super) fn remove(&self, name: &str) -> RepairPlan {
         // RKE2 adds neither its kubectl nor its kubeconfig to the environment.
         let kubectl = match self.program {
             "rke2" => format!(
@@ -65,59 +65,62 @@ impl Rancher {
         let node = quote(node_name(name).trim_start_matches('-'));
         let text = format!("Delete the node. {} then removes its member.", self.program);
         // An interrupted repair may have deleted it.
-        Plan::shell(text, [format!("{kubectl} delete node {node} --ignore-not-found")])
+        RepairPlan::shell(text, [format!("{kubectl} delete node {node} --ignore-not-found")])
             .on_host(&Host::Peer)
     }
 
-    pub(super) fn join(&self) -> Plan {
+    pub(super) fn join(&self) -> RepairPlan {
         let program = self.program;
         let port = if program == "rke2" { 9345 } else { 6443 };
-        Plan::manual(format!(
+        RepairPlan::manual(format!(
             "Make sure that /etc/rancher/{program}/config.yaml or the \
                  service's flags have `server: https://HOST:{port}` with the address of another \
                  server, the cluster's `token`, and no `cluster-init`. Without `server`, {program} \
                  creates a new, empty cluster."
         ))
-        .then(Plan::shell(
+        .then(RepairPlan::shell(
             "Set the data aside. The doctor then finds no configuration, so after an \
              interruption, continue with the next step.",
             [set_aside(&self.root.join("server/db"))],
         ))
-        .then(Plan::shell(
+        .then(RepairPlan::shell(
             format!("Start {program}. It adds and promotes its member."),
             [systemctl("start", self.service())],
         ))
     }
 
     /// Replaces etcd's certificates. A member that is down stays down, for its other repairs.
-    pub(crate) fn rotate_certificates(&self, member: &Member) -> Plan {
+    pub(crate) fn rotate_certificates(&self, member: &RepairMember) -> RepairPlan {
         let program = self.program;
         let name = &member.identity.name;
         let command =
             format!("{program} certificate rotate --service etcd{}", self.data_dir_flag());
-        let rotate = self.stop().then(Plan::shell("Rotate etcd's certificates.", [command]));
+        let rotate = self.stop().then(RepairPlan::shell("Rotate etcd's certificates.", [command]));
         if !member.state.may_be_up() {
             return rotate.on(member);
         }
         let restart = rotate.then(member.site.start(program)).on(member);
         if member.state.cluster.voters == 1 && member.is_always_needed() {
-            return member.declare(Effect::Interrupt).then(restart).then(check());
+            return member.declare(StepEffect::Interrupt).then(restart).then(check());
         }
         let needed =
             if member.is_always_needed() { "every voter" } else { "a quorum of the other members" };
-        let condition = Plan::note(format!(
+        let condition = RepairPlan::note(format!(
             "This needs {needed}. If a backup or a check fails because other certificates have \
              expired too, go on, and rotate them on each server. The cluster can be down until you \
              have finished."
         ));
         if member.is_always_needed() {
-            return condition.then(member.declare(Effect::Interrupt)).then(restart).then(check());
+            return condition
+                .then(member.declare(StepEffect::Interrupt))
+                .then(restart)
+                .then(check());
         }
         let wait = Fix::AwaitMember { name: name.clone() };
         condition
-            .then(member.declare(Effect::Interrupt))
+            .then(member.declare(StepEffect::Interrupt))
             .then(restart)
-            .then(Plan::ekctl(format!("Wait until {name} answers."), [wait]))
+            .then(RepairPlan::ekctl(format!("Wait until {name} answers."), [wait]))
             .then(check())
     }
 
@@ -133,7 +136,7 @@ impl Rancher {
         unused(&self.root.join("server/db/salvaged"), ".db")
     }
 
-    pub(super) fn reset(&self, snapshot: &Path) -> Plan {
+    pub(super) fn reset(&self, snapshot: &Path) -> RepairPlan {
         let program = self.program;
         let command = format!(
             "{program} server --cluster-reset --etcd-s3=false --cluster-reset-restore-path={}{}",
@@ -146,7 +149,7 @@ impl Rancher {
              that directory and repeat the command."
         );
         let text = format!("Restore it with {program}, which keeps the old data as etcd-old-TIME.");
-        Plan::manual(note).then(Plan::shell(text, [command]))
+        RepairPlan::manual(note).then(RepairPlan::shell(text, [command]))
     }
 }
 

@@ -7,8 +7,8 @@ use super::member::access_note;
 use super::plan::check_all;
 use super::shell::or_fail;
 use super::{
-    Command, Deployment, Effect, Files, Fix, Identity, Member, Plan, Site, Storage, check,
-    set_aside, unused, without_quorum,
+    DataPersistence, Deployment, FileAccess, Fix, MemberIdentity, RepairCommand, RepairMember,
+    RepairPlan, Site, StepEffect, check, set_aside, unused, without_quorum,
 };
 use crate::base::text::shell::quote_path;
 use crate::format::data_dir::layout;
@@ -18,12 +18,12 @@ use crate::ops::membership::Upgrade;
 pub(crate) struct Replace {
     /// The members to remove, each with its ID or name. etcd adds no member while a voter is down,
     /// so all removals come first.
-    pub(crate) remove: Vec<(Member, String)>,
+    pub(crate) remove: Vec<(RepairMember, String)>,
     /// What to do between the removals and the additions.
-    pub(crate) between: Vec<Plan>,
-    pub(crate) add: Vec<Member>,
+    pub(crate) between: Vec<RepairPlan>,
+    pub(crate) add: Vec<RepairMember>,
     /// The members that stay, if they are known.
-    pub(crate) staying: Vec<Identity>,
+    pub(crate) staying: Vec<MemberIdentity>,
     /// The oldest minor version of etcd 3 among them, if each has reported its version.
     pub(crate) oldest_minor: Option<i64>,
     /// The cluster version, as a minor version, if it is known.
@@ -33,17 +33,18 @@ pub(crate) struct Replace {
 }
 
 impl Replace {
-    pub(super) fn plan(self) -> Plan {
+    pub(super) fn plan(self) -> RepairPlan {
         let members = self.remove.iter().map(|(member, _)| member).chain(&self.add);
         if let Some(manager) = members.clone().find_map(|member| member.site.manager.as_ref()) {
-            let backups =
-                members.map(|it| it.declare(Effect::Restart)).fold(Plan::empty(), Plan::then);
+            let backups = members
+                .map(|it| it.declare(StepEffect::Restart))
+                .fold(RepairPlan::empty(), RepairPlan::then);
             let text = format!(
                 "{manager} manages the members, so do not remove or add one by hand. Follow its \
                  procedure for a failed member, and keep the old volume. That needs a quorum of \
                  the other members. Without one, follow its procedure for disaster recovery."
             );
-            return backups.then(Plan::manual(text)).then(check());
+            return backups.then(RepairPlan::manual(text)).then(check());
         }
         let limit = if self.add.iter().any(has_spare_voter) {
             " etcd can refuse a new member while another voter is down."
@@ -52,16 +53,16 @@ impl Replace {
         };
         let otherwise = without_quorum(members.map(|member| &member.site));
         let last_check = check_all(&self.add);
-        let note = Plan::note(format!(
+        let note = RepairPlan::note(format!(
             "This needs a quorum of the other members. Without one, {otherwise}.{limit}{}{}",
             self.version_rule(),
             self.interruption_rule()
         ));
-        let note = self.add.iter().map(prepare_wal_dir).fold(note, Plan::then);
+        let note = self.add.iter().map(prepare_wal_dir).fold(note, RepairPlan::then);
         let removals =
             self.remove.iter().map(|(member, selector)| remove(member, selector, self.is_listed));
         let steps = removals.chain(self.between).chain(join_all(self.add, self.staying));
-        steps.fold(note, Plan::then).then(last_check)
+        steps.fold(note, RepairPlan::then).then(last_check)
     }
 
     /// The cluster version is the oldest version of all members, and no older member can join.
@@ -102,7 +103,7 @@ impl Replace {
 }
 
 /// Returns whether the other voters have a quorum while one of them is down.
-fn has_spare_voter(member: &Member) -> bool {
+fn has_spare_voter(member: &RepairMember) -> bool {
     let voters = member.state.cluster.voters;
     let other_voters = if member.identity.is_learner { voters } else { voters.saturating_sub(1) };
     // With two other voters, the quorum already needs both.
@@ -111,21 +112,21 @@ fn has_spare_voter(member: &Member) -> bool {
 
 /// etcd creates a new WAL beside `--wal-dir`, and renames it. A member that cannot do so fails only
 /// after its removal, so this step comes first.
-fn prepare_wal_dir(Member { identity, site, .. }: &Member) -> Plan {
+fn prepare_wal_dir(RepairMember { identity, site, .. }: &RepairMember) -> RepairPlan {
     let is_on_host = matches!(site.deployment, Deployment::Systemd { .. } | Deployment::Unknown);
     let parent = match &site.files {
-        Files::Local { data, wal: Some(wal), may_be_copy } if !wal.starts_with(data) => {
+        FileAccess::Local { data, wal: Some(wal), may_be_copy } if !wal.starts_with(data) => {
             let parent = if is_on_host && !may_be_copy { wal.parent() } else { None };
             if parent.is_some_and(|parent| owner_can_replace(wal, parent)) {
-                return Plan::empty();
+                return RepairPlan::empty();
             }
             parent
         }
-        Files::Container { data, wal: Some(wal) } if !wal.starts_with(data) => None,
-        _ => return Plan::empty(),
+        FileAccess::Container { data, wal: Some(wal) } if !wal.starts_with(data) => None,
+        _ => return RepairPlan::empty(),
     };
     let parent = parent.map_or("its parent directory".to_owned(), |it| it.display().to_string());
-    Plan::manual(format!(
+    RepairPlan::manual(format!(
         "The new {} must create its --wal-dir, and fails if it cannot. Before you continue, make \
          sure that etcd's user can write to {parent}. If --wal-dir is a mount point, plan to use a \
          directory inside it instead.",
@@ -139,30 +140,31 @@ fn owner_can_replace(wal: &Path, parent: &Path) -> bool {
     wal.dev() == parent.dev() && wal.uid() == parent.uid() && parent.mode() & 0o300 == 0o300
 }
 
-fn remove(member: &Member, selector: &str, is_listed: bool) -> Plan {
+fn remove(member: &RepairMember, selector: &str, is_listed: bool) -> RepairPlan {
     let name = &member.identity.name;
     // `--if-safe` would always refuse a member that still runs, or whose stop it cannot see.
     let keeps_running = !member.site.can_stop_alone() && member.state.is_up();
     let if_safe = !keeps_running && !member.state.cluster.hides_metrics;
-    let declaration = member.declare(Effect::Remove(selector.to_owned()));
-    let resume = if is_listed { Plan::empty() } else { resume_after_removal(selector) };
+    let declaration = member.declare(StepEffect::Remove(selector.to_owned()));
+    let resume = if is_listed { RepairPlan::empty() } else { resume_after_removal(selector) };
     if let Deployment::Rancher(rancher) = &member.site.deployment {
         // Only the check of a member that may run can fail to find it.
-        let resume = if member.state.may_be_up() { resume } else { Plan::empty() };
+        let resume = if member.state.may_be_up() { resume } else { RepairPlan::empty() };
         return resume.then(declaration).then(rancher.remove(name));
     }
     let could_hit_successor = selector == name && (member.state.is_up() || !if_safe);
-    let guard = if could_hit_successor { refuse_second_run(&member.site) } else { Plan::empty() };
+    let guard =
+        if could_hit_successor { refuse_second_run(&member.site) } else { RepairPlan::empty() };
     let removal = Fix::Remove { member: selector.to_owned(), if_safe };
     guard
         .then(resume)
         .then(declaration)
-        .then(Plan::ekctl(format!("Remove {name} from the cluster."), [removal]))
+        .then(RepairPlan::ekctl(format!("Remove {name} from the cluster."), [removal]))
 }
 
 /// Removing an unstarted successor is harmless, and the addition then prints its settings again.
-fn resume_after_removal(selector: &str) -> Plan {
-    Plan::note(format!(
+fn resume_after_removal(selector: &str) -> RepairPlan {
+    RepairPlan::note(format!(
         "If a command finds no member {selector}, it may be removed already, so look for its peer \
          URL in `ekctl member list`. If only the other members are listed, skip that command. If \
          its entry is unstarted, repeat the command with that ID. If it has started, follow `ekctl \
@@ -171,50 +173,51 @@ fn resume_after_removal(selector: &str) -> Plan {
 }
 
 /// The new member has the name of the old one. Only the renamed data tells them apart.
-fn refuse_second_run(site: &Site) -> Plan {
-    let Files::Local { data, .. } = &site.files else { return Plan::empty() };
+fn refuse_second_run(site: &Site) -> RepairPlan {
+    let FileAccess::Local { data, .. } = &site.files else { return RepairPlan::empty() };
     let old = unused(&data.join(layout::MEMBER), layout::OLD_SUFFIX);
     let check = format!("test ! -e {}", quote_path(&old));
     let command = or_fail(check, "this plan is outdated; run the doctor again");
-    Plan::shell("Check that this plan has not run before.", [command])
+    RepairPlan::shell("Check that this plan has not run before.", [command])
 }
 
 /// Adds members that the cluster does not list, one at a time.
 pub(super) fn join_all(
-    mut members: Vec<Member>,
-    mut cluster: Vec<Identity>,
-) -> impl Iterator<Item = Plan> {
+    mut members: Vec<RepairMember>,
+    mut cluster: Vec<MemberIdentity>,
+) -> impl Iterator<Item = RepairPlan> {
     // etcd allows one learner by default, so a member that stays a learner goes last.
     members.sort_by_key(|member| member.identity.is_learner);
     let is_listed = !cluster.is_empty();
     members.into_iter().map(move |member| {
         cluster.push(member.identity.clone());
-        let entries: Vec<_> = cluster.iter().map(Identity::cluster_entries).collect();
-        let is_known = is_listed && cluster.iter().all(Identity::is_exact);
+        let entries: Vec<_> = cluster.iter().map(MemberIdentity::cluster_entries).collect();
+        let is_known = is_listed && cluster.iter().all(MemberIdentity::is_exact);
         let steps = join(&member, is_known.then(|| entries.join(",")));
-        member.declare(Effect::Join).then(steps.on(&member))
+        member.declare(StepEffect::Join).then(steps.on(&member))
     })
 }
 
 /// `cluster` is the new value of `--initial-cluster`, if it is known.
-fn join(Member { identity, site, .. }: &Member, cluster: Option<String>) -> Plan {
+fn join(RepairMember { identity, site, .. }: &RepairMember, cluster: Option<String>) -> RepairPlan {
     let name = &identity.name;
     let add = Fix::AddLearner { name: name.clone(), peer_urls: identity.peer_urls.clone() };
-    let add =
-        identity.placeholder_note().then(Plan::ekctl(format!("Add {name} as a learner."), [add]));
+    let add = identity
+        .placeholder_note()
+        .then(RepairPlan::ekctl(format!("Add {name} as a learner."), [add]));
     let promote = if identity.is_learner {
-        Plan::empty()
+        RepairPlan::empty()
     } else {
-        Plan::ekctl("Promote it.", [Fix::Promote { member: name.clone() }])
+        RepairPlan::ekctl("Promote it.", [Fix::Promote { member: name.clone() }])
     };
     let start = match &site.deployment {
         Deployment::Rancher(rancher) => return rancher.join(),
         Deployment::StatefulSet(set) => return set.join(add, promote, site.storage),
         Deployment::Kubeadm(kubeadm) => kubeadm.configure_join(cluster).then(kubeadm.start()),
-        Deployment::Unknown => Plan::manual(format!(
+        Deployment::Unknown => RepairPlan::manual(format!(
             "Start {name} with the settings that `member add` printed, in place of its old ones."
         )),
-        deployment => Plan::manual(format!(
+        deployment => RepairPlan::manual(format!(
             "Put the settings that `member add` printed into {}, in place of \
              the old initial-cluster and initial-cluster-state. Where it has a flag, change \
              that flag, because etcd rejects a variable for the same setting.",
@@ -228,12 +231,12 @@ fn join(Member { identity, site, .. }: &Member, cluster: Option<String>) -> Plan
 }
 
 /// Starts and promotes a member that was added, but has failed to start.
-pub(crate) fn finish_join(member: &Member) -> Option<Plan> {
-    let Member { identity, site, .. } = member;
+pub(crate) fn finish_join(member: &RepairMember) -> Option<RepairPlan> {
+    let RepairMember { identity, site, .. } = member;
     if site.manager.is_some() || matches!(site.deployment, Deployment::Rancher(_)) {
         return None;
     }
-    let promote = Plan::ekctl(
+    let promote = RepairPlan::ekctl(
         "Promote it. Skip this if it was added as a voter, or if it stays a learner.",
         [Fix::Promote { member: identity.name.clone() }],
     );
@@ -241,7 +244,7 @@ pub(crate) fn finish_join(member: &Member) -> Option<Plan> {
 }
 
 /// With its old settings, a member without data could found a new, empty cluster.
-fn expect_existing(site: &Site) -> Plan {
+fn expect_existing(site: &Site) -> RepairPlan {
     let files: Vec<_> = site.config_files.iter().map(|it| quote_path(it)).collect();
     let check = if !files.is_empty() {
         let search = format!("grep -sq '^[^#]*existing' {}", files.join(" "));
@@ -251,30 +254,30 @@ fn expect_existing(site: &Site) -> Plan {
     {
         check
     } else {
-        return Plan::empty();
+        return RepairPlan::empty();
     };
-    Plan::shell("Check that its cluster state is now `existing`.", [check])
+    RepairPlan::shell("Check that its cluster state is now `existing`.", [check])
 }
 
-fn empty(name: &str, site: &Site) -> Plan {
-    if matches!(site.storage, Storage::Volatile(_)) {
-        return Plan::empty();
+fn empty(name: &str, site: &Site) -> RepairPlan {
+    if matches!(site.storage, DataPersistence::Volatile(_)) {
+        return RepairPlan::empty();
     }
     if site.data_on_no_volume().is_some() {
-        return Plan::note("Keep the copy, but do not give it to the new container.");
+        return RepairPlan::note("Keep the copy, but do not give it to the new container.");
     }
     let mut text = format!("Keep the old data of {name} under another name.");
-    if let (Deployment::Container(container), Files::Container { data, wal }) =
+    if let (Deployment::Container(container), FileAccess::Container { data, wal }) =
         (&site.deployment, &site.files)
     {
         let paths = [data.join(layout::MEMBER)].into_iter().chain(wal.clone());
         let commands: Option<Vec<_>> = paths.map(|path| container.set_aside(&path)).collect();
         if let Some(commands) = commands {
-            return Plan::each(text, commands.into_iter().map(Command::Shell));
+            return RepairPlan::each(text, commands.into_iter().map(RepairCommand::Shell));
         }
     }
-    let Files::Local { data, wal, may_be_copy } = &site.files else {
-        return Plan::manual(format!(
+    let FileAccess::Local { data, wal, may_be_copy } = &site.files else {
+        return RepairPlan::manual(format!(
             "Set the data of {name} aside: rename `member` in its data directory. If it has \
              a --wal-dir, rename that too, and let etcd's user write to its parent directory."
         ));
@@ -291,7 +294,7 @@ fn empty(name: &str, site: &Site) -> Plan {
             format!("test ! -e {} || {}", quote_path(&path), set_aside(&path))
         }
     });
-    access_note(data).then(Plan::each(text, commands.map(Command::Shell)))
+    access_note(data).then(RepairPlan::each(text, commands.map(RepairCommand::Shell)))
 }
 
 #[cfg(test)]
@@ -301,9 +304,11 @@ mod tests {
 
     #[test]
     fn members_on_a_tmpfs_are_never_told_to_stop_together() {
-        for (storage, stops) in [(Storage::Lasting, true), (Storage::Volatile("a tmpfs"), false)] {
-            let identity = Identity::new(Some("m1"), &[Url::new("http://m1:2380")], false);
-            let member = Member {
+        for (storage, stops) in
+            [(DataPersistence::Lasting, true), (DataPersistence::Volatile("a tmpfs"), false)]
+        {
+            let identity = MemberIdentity::new(Some("m1"), &[Url::new("http://m1:2380")], false);
+            let member = RepairMember {
                 identity,
                 site: Site { storage, ..Site::default() },
                 state: Default::default(),

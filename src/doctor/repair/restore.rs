@@ -8,13 +8,13 @@ use super::member::access_note;
 use super::plan::check_all;
 use super::replace::join_all;
 use super::{
-    Command, Deployment, Effect, Files, Fix, Member, Plan, Procedure, Rancher, RestoreCommand,
-    Step, Storage, await_answer, check, unused,
+    DataPersistence, Deployment, FileAccess, Fix, Procedure, Rancher, RepairCommand, RepairMember,
+    RepairPlan, RestoreCommand, Step, StepEffect, await_answer, check, unused,
 };
 use crate::base::disk::parent_of;
 use crate::base::text::shell::quote_path;
 use crate::format::data_dir::layout;
-use crate::recovery::preflight::Content;
+use crate::recovery::preflight::DataContent;
 
 /// How to get rid of members that the database lists, but raft does not know.
 pub(crate) const ZOMBIE_REPAIR: &str = "save a snapshot and restore every member from it with \
@@ -22,8 +22,8 @@ pub(crate) const ZOMBIE_REPAIR: &str = "save a snapshot and restore every member
 
 const BACKUP_NOTE: &str = "BACKUP is the full path of your newest snapshot.";
 
-pub(crate) struct Restore<'a> {
-    pub(crate) member: Member,
+pub(crate) struct ClusterRestore<'a> {
+    pub(crate) member: RepairMember,
     /// Without this, the plan restores the file `BACKUP`.
     pub(crate) salvage: Option<Salvage<'a>>,
     /// A new cluster token, which keeps the old members out.
@@ -34,7 +34,7 @@ pub(crate) struct Restore<'a> {
     pub(crate) revision: i64,
     /// The member has no WAL in its data directory, and its settings show that it has no other.
     pub(crate) lacks_wal: bool,
-    pub(crate) others: Vec<Member>,
+    pub(crate) others: Vec<RepairMember>,
 }
 
 pub(crate) struct Salvage<'a> {
@@ -45,14 +45,14 @@ pub(crate) struct Salvage<'a> {
     /// The file `BACKUP` is a further base.
     pub(crate) uses_backup: bool,
     /// What the files show about the result.
-    pub(crate) content: Content,
+    pub(crate) content: DataContent,
     /// The number of members that the input lists, if it is a file and not a data directory.
     pub(crate) members_in_file: Option<usize>,
 }
 
-impl Restore<'_> {
-    pub(super) fn plan(self) -> Plan {
-        let Member { identity, site, .. } = &self.member;
+impl ClusterRestore<'_> {
+    pub(super) fn plan(self) -> RepairPlan {
+        let RepairMember { identity, site, .. } = &self.member;
         if let Some(2..) = self.members_in_file() {
             let (salvage, snapshot) =
                 self.snapshot(&unused(self.stem(), ".salvaged.db"), "ekutl", None);
@@ -61,13 +61,13 @@ impl Restore<'_> {
         }
         let name =
             if self.token.is_some() && identity.is_known() { &identity.name } else { "etcd" };
-        if let Storage::Volatile(_) = site.storage
+        if let DataPersistence::Volatile(_) = site.storage
             && let Some(obstacle) = self.member.obstacle(name, false)
         {
             return obstacle;
         }
         let repair = match (&site.deployment, &site.files) {
-            (Deployment::Rancher(rancher), Files::Local { data, may_be_copy: true, .. }) => {
+            (Deployment::Rancher(rancher), FileAccess::Local { data, may_be_copy: true, .. }) => {
                 self.reset_from_copy(rancher, data)
             }
             (Deployment::Rancher(rancher), _) => {
@@ -75,28 +75,28 @@ impl Restore<'_> {
                 salvage.then(rancher.reset(&snapshot)).on(&self.member)
             }
             (Deployment::StatefulSet(set), _) => set.repair_volume(),
-            (Deployment::Container(container), Files::Container { data, wal }) => {
+            (Deployment::Container(container), FileAccess::Container { data, wal }) => {
                 self.in_container(container, data, wal.as_deref())
             }
-            (_, Files::Local { data, wal, may_be_copy }) => {
+            (_, FileAccess::Local { data, wal, may_be_copy }) => {
                 self.in_directory(data, wal.as_deref(), *may_be_copy)
             }
-            (_, Files::Container { .. }) => Plan::manual(
+            (_, FileAccess::Container { .. }) => RepairPlan::manual(
                 "As root on the engine's host, run `ekutl doctor DIR` on the data directory in its \
                  volume, and then the salvage and restore commands that it prints.",
             ),
-            (_, Files::Elsewhere) => self.elsewhere(),
+            (_, FileAccess::Elsewhere) => self.elsewhere(),
         };
         let pause = match self.only_copy() {
-            Some(_) => {
-                Plan::manual("Stop the clients that write, because only the saved data returns.")
-            }
-            None => Plan::empty(),
+            Some(_) => RepairPlan::manual(
+                "Stop the clients that write, because only the saved data returns.",
+            ),
+            None => RepairPlan::empty(),
         };
         let plan = pause
             .then(self.member.stop(name))
             .then(self.stop_others())
-            .then(self.member.declare(Effect::Restore))
+            .then(self.member.declare(StepEffect::Restore))
             .then(repair)
             .then(site.start(name).on(&self.member))
             .then(self.import());
@@ -109,35 +109,40 @@ impl Restore<'_> {
             return plan.then(check()).expecting(revision);
         }
         let plan = match &site.manager {
-            Some(manager) => plan.then(check()).then(Plan::manual(format!(
+            Some(manager) => plan.then(check()).then(RepairPlan::manual(format!(
                 "{manager} manages the members, so follow its procedure to add the others."
             ))),
             None => {
                 let last_check = check_all(&self.others);
                 // The others must not give up their data for a member that started empty.
                 let joins = join_all(self.others, vec![identity.clone()]);
-                let verify =
-                    Plan::ekctl("Check that it has the restored data.", [Fix::Verify { revision }]);
-                let version = Plan::note(format!(
+                let verify = RepairPlan::ekctl(
+                    "Check that it has the restored data.",
+                    [Fix::Verify { revision }],
+                );
+                let version = RepairPlan::note(format!(
                     "The other members need at least the minor version of etcd that {} runs.",
                     identity.label()
                 ));
                 let first = plan.then(await_answer()).then(verify).then(version);
-                joins.fold(first, Plan::then).then(last_check)
+                joins.fold(first, RepairPlan::then).then(last_check)
             }
         };
         plan.expecting(revision)
     }
 
     /// Old members that keep running would form a second cluster.
-    fn stop_others(&self) -> Plan {
+    fn stop_others(&self) -> RepairPlan {
         if self.token.is_some() && self.others.is_empty() {
-            return Plan::manual(
+            return RepairPlan::manual(
                 "Stop every other member, and whatever restarts it. First run `ekctl snapshot \
                  save --force` on each one that answers.",
             );
         }
-        self.others.iter().map(|it| it.stop(&it.identity.name)).fold(Plan::empty(), Plan::then)
+        self.others
+            .iter()
+            .map(|it| it.stop(&it.identity.name))
+            .fold(RepairPlan::empty(), RepairPlan::then)
     }
 
     /// Returns the file that the plan saves from a process whose database file is gone.
@@ -156,12 +161,12 @@ impl Restore<'_> {
     }
 
     /// An export cannot be a base of the salvage, so its keys return after the start.
-    fn import(&self) -> Plan {
+    fn import(&self) -> RepairPlan {
         if !self.member.state.needs_export() {
-            return Plan::empty();
+            return RepairPlan::empty();
         }
-        let Some(file) = self.rescued() else { return Plan::empty() };
-        Plan::manual(format!(
+        let Some(file) = self.rescued() else { return RepairPlan::empty() };
+        RepairPlan::manual(format!(
             "If you accepted a loss, put the saved keys back with \
              `ekctl import {} --overwrite --endpoints CLIENT_URLS`. That file has no users or \
              roles.",
@@ -169,26 +174,26 @@ impl Restore<'_> {
         ))
     }
 
-    fn in_directory(&self, data: &Path, wal: Option<&Path>, may_be_copy: bool) -> Plan {
+    fn in_directory(&self, data: &Path, wal: Option<&Path>, may_be_copy: bool) -> RepairPlan {
         let (salvage, snapshot) =
             self.snapshot(&unused(&data.join("salvaged"), ".db"), "ekutl", None);
         let restore = self.command("ekutl", &snapshot).replace(data, wal, self.lacks_wal);
         let restore = self.member.identity.placeholder_note().then(into_plan(restore));
         let copy = "If this directory is a copy, restore the snapshot on the member's node \
              instead, or mount the copy as the data directory of its container.";
-        Plan::note(if may_be_copy { copy } else { "" })
+        RepairPlan::note(if may_be_copy { copy } else { "" })
             .then(access_note(data))
             .then(salvage)
             .then(restore)
     }
 
     /// Salvages on this machine, and resets the server on its node.
-    fn reset_from_copy(&self, rancher: &Rancher, data: &Path) -> Plan {
+    fn reset_from_copy(&self, rancher: &Rancher, data: &Path) -> RepairPlan {
         let data = std::path::absolute(data).unwrap_or_else(|_| data.to_owned());
         let out = unused(&parent_of(&data).join("salvaged"), ".db");
         let (salvage, snapshot) = self.snapshot(&out, "ekutl", None);
         let on_node = rancher.snapshot_file();
-        let transfer = Plan::manual(format!(
+        let transfer = RepairPlan::manual(format!(
             "Put {} on the node of {}, as {}.",
             snapshot.display(),
             self.member.identity.label(),
@@ -198,9 +203,9 @@ impl Restore<'_> {
     }
 
     /// Repairs data that this user reaches only through the container engine.
-    fn in_container(&self, container: &Container, data: &Path, wal: Option<&Path>) -> Plan {
+    fn in_container(&self, container: &Container, data: &Path, wal: Option<&Path>) -> RepairPlan {
         if wal.is_some() {
-            return Plan::manual(
+            return RepairPlan::manual(
                 "Its WAL is in a separate directory. Run the doctor with sudo on the engine's \
                  host, and follow its steps.",
             );
@@ -208,7 +213,7 @@ impl Restore<'_> {
         let (preparation, ekutl, data) = if container.has_volume(data) {
             (container.image_note(data), container.ekutl(), data.to_owned())
         } else {
-            (Plan::empty(), "ekutl".to_owned(), container.copy_path())
+            (RepairPlan::empty(), "ekutl".to_owned(), container.copy_path())
         };
         // The names in that directory are unknown, and the file of an earlier repair must not be used.
         let out = data.join(format!("salvaged-{}.db", container.repair_tag()));
@@ -232,7 +237,7 @@ impl Restore<'_> {
     }
 
     /// Restores next to an input that is not the member's data directory.
-    fn elsewhere(&self) -> Plan {
+    fn elsewhere(&self) -> RepairPlan {
         let stem = self.stem();
         let (salvage, snapshot) = self.snapshot(&unused(stem, ".salvaged.db"), "ekutl", None);
         let restored = unused(stem, ".restored");
@@ -244,7 +249,7 @@ impl Restore<'_> {
             }
             _ => "",
         };
-        let swap = Plan::manual(format!(
+        let swap = RepairPlan::manual(format!(
             "In etcd's data directory, rename `member` to member.old. Put {} in its place, and \
              give it to etcd's user. If etcd has a --wal-dir, do the same with the `wal` \
              directory.",
@@ -252,22 +257,22 @@ impl Restore<'_> {
         ));
         access_note(parent_of(stem))
             .then(salvage)
-            .then(Plan::note(scope))
-            .then(Plan::shell("Restore it.", [restore]))
+            .then(RepairPlan::note(scope))
+            .then(RepairPlan::shell("Restore it.", [restore]))
             .then(swap.on(&self.member))
     }
 
     /// Returns the step that provides the snapshot, and its path. `input` overrides the salvage's.
-    fn snapshot(&self, out: &Path, ekutl: &str, input: Option<&Path>) -> (Plan, PathBuf) {
+    fn snapshot(&self, out: &Path, ekutl: &str, input: Option<&Path>) -> (RepairPlan, PathBuf) {
         let Some(salvage) = &self.salvage else {
-            return (Plan::note(BACKUP_NOTE), "BACKUP".into());
+            return (RepairPlan::note(BACKUP_NOTE), "BACKUP".into());
         };
         if let Some(file) = self.only_copy() {
             if file.starts_with(OTHER_DISK) {
-                return (Plan::empty(), file);
+                return (RepairPlan::empty(), file);
             }
             // The program that restores it can have another working directory.
-            return (Plan::empty(), std::path::absolute(&file).unwrap_or(file));
+            return (RepairPlan::empty(), std::path::absolute(&file).unwrap_or(file));
         }
         let mut command = format!("{ekutl} salvage {}", quote_path(input.unwrap_or(salvage.input)));
         command.extend(salvage.wal_dir.map(|wal| format!(" --wal-dir {}", quote_path(wal))));
@@ -287,7 +292,7 @@ impl Restore<'_> {
         command += &format!("{} --on-loss stop --out {}", self.wait_flag(), quote_path(out));
         let text = "Salvage the data. This fails if keys are lost, and says how to use a backup \
              or to accept the loss.";
-        (Plan::note(note).then(Plan::shell(text, [command])), out.to_owned())
+        (RepairPlan::note(note).then(RepairPlan::shell(text, [command])), out.to_owned())
     }
 
     /// The kubelet stops etcd some time after its manifest is gone.
@@ -300,12 +305,13 @@ impl Restore<'_> {
     }
 
     fn command<'s>(&'s self, program: &'s str, snapshot: &'s Path) -> RestoreCommand<'s> {
-        let Member { identity, site, .. } = &self.member;
+        let RepairMember { identity, site, .. } = &self.member;
         // A lone file that names no member gets etcd's default one.
-        let has_identity =
-            identity.is_known() || self.token.is_some() || !matches!(site.files, Files::Elsewhere);
+        let has_identity = identity.is_known()
+            || self.token.is_some()
+            || !matches!(site.files, FileAccess::Elsewhere);
         let is_kubernetes = matches!(site.deployment, Deployment::Kubeadm(_));
-        let of_backup = Content { is_kubernetes, ..Content::default() };
+        let of_backup = DataContent { is_kubernetes, ..DataContent::default() };
         RestoreCommand {
             program,
             snapshot,
@@ -318,9 +324,9 @@ impl Restore<'_> {
     }
 }
 
-fn into_plan(steps: Procedure) -> Plan {
-    steps.steps.into_iter().fold(Plan::empty(), |plan, step| {
-        let commands = step.commands.into_iter().map(Command::Shell).collect();
+fn into_plan(steps: Procedure) -> RepairPlan {
+    steps.steps.into_iter().fold(RepairPlan::empty(), |plan, step| {
+        let commands = step.commands.into_iter().map(RepairCommand::Shell).collect();
         plan.then(Step::new(step.kind, step.description, commands).into())
     })
 }

@@ -4,12 +4,13 @@
 
 use std::path::Path;
 
-use super::{Identity, Procedure, as_one, unused};
+use super::{MemberIdentity, Procedure, as_one, unused};
 use crate::base::text::shell::{quote, quote_path};
 use crate::format::data_dir::layout;
 use crate::inspect::Opening;
 use crate::recovery::preflight::{
-    Content, Directories, OldMember, TargetError, check_replaceable, other_owner, revision_bump,
+    DataContent, MemberDirectories, OldMember, TargetError, check_replaceable, other_owner,
+    revision_bump,
 };
 
 pub(crate) fn bump_flags(bump: u64) -> String {
@@ -23,9 +24,9 @@ pub(crate) struct RestoreCommand<'a> {
     pub(crate) program: &'a str,
     pub(crate) snapshot: &'a Path,
     /// If the snapshot does not exist yet, this has the lowest revision that it can have.
-    pub(crate) content: Content,
+    pub(crate) content: DataContent,
     /// Without this, the result is etcd's default member.
-    pub(crate) member: Option<&'a Identity>,
+    pub(crate) member: Option<&'a MemberIdentity>,
     pub(crate) token: Option<&'a str>,
     /// The lowest value of `--bump-revision`, or 0 to keep the history. The old data can require
     /// more. The restore chooses the bump of Kubernetes data itself.
@@ -55,7 +56,7 @@ impl RestoreCommand<'_> {
     ///
     /// `wal` is its separate WAL directory. `lacks_wal` says that it is known to have no WAL at all.
     pub(crate) fn replace(&self, data: &Path, wal: Option<&Path>, lacks_wal: bool) -> Procedure {
-        let directories = Directories { data_dir: data, wal_dir: wal, is_configured: false };
+        let directories = MemberDirectories { data_dir: data, wal_dir: wal, is_configured: false };
         let found = check_replaceable(directories);
         let command = self.passing(data, found.as_ref().map_or(wal, Option::as_deref));
         let inside = data.join(layout::WAL);

@@ -1,6 +1,6 @@
 //! Adds the steps that keep a plan from doing harm, even if the diagnosis is wrong.
 //!
-//! A plan declares its [`Effect`] on each member, and has no steps of its own for these rules:
+//! A plan declares its [`StepEffect`] on each member, and has no steps of its own for these rules:
 //!
 //! - It has no commands if it would stop a voter that the quorum needs, or fill etcd's disk.
 //! - It says first if it stops the whole cluster. Otherwise, a live check precedes the stop of a
@@ -12,7 +12,7 @@
 //! - Before it changes the data of a member that it has started, it checks who answers.
 
 use super::disk::MAX_COPIES;
-use super::{Command, Fix, Kind, Member, Plan, Step, backup};
+use super::{Fix, RepairCommand, RepairMember, RepairPlan, Step, StepKind, backup};
 use crate::base::excerpt::Url;
 use crate::base::text::shell::quote;
 
@@ -21,7 +21,7 @@ const MIN_VOTERS_TO_SPARE_ONE: usize = 3;
 
 /// What the following instructions of a plan do to a member.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) enum Effect {
+pub(crate) enum StepEffect {
     /// They stop it together with its whole cluster.
     Stop,
     /// They replace the files of the stopped member with a restored snapshot.
@@ -43,9 +43,9 @@ pub(crate) enum Effect {
     Join,
 }
 
-impl Member {
-    pub(crate) fn declare(&self, effect: Effect) -> Plan {
-        Step::new(Kind::Effect(effect, Box::new(self.clone())), "", Vec::new()).into()
+impl RepairMember {
+    pub(crate) fn declare(&self, effect: StepEffect) -> RepairPlan {
+        Step::new(StepKind::Effect(effect, Box::new(self.clone())), "", Vec::new()).into()
     }
 
     /// Returns whether even a healthy cluster has no quorum without this member.
@@ -60,21 +60,21 @@ impl Member {
 }
 
 /// Replaces the declarations of `plan` with the steps that they require.
-pub(super) fn apply(plan: Plan) -> Plan {
+pub(super) fn apply(plan: RepairPlan) -> RepairPlan {
     if let Some(refusal) = effects(&plan).find_map(|(effect, member)| refuse(effect, member)) {
         return refusal;
     }
-    let stops_cluster = effects(&plan).any(|(effect, _)| *effect == Effect::Stop);
+    let stops_cluster = effects(&plan).any(|(effect, _)| *effect == StepEffect::Stop);
     let mut guards = Guards { stops_cluster, ..Guards::default() };
-    let mut result = Plan { is_complete: plan.is_complete, ..Plan::empty() };
+    let mut result = RepairPlan { is_complete: plan.is_complete, ..RepairPlan::empty() };
     let mut is_prepared = false;
     for (at, part) in plan.steps().enumerate() {
-        let Kind::Effect(effect, member) = &part.kind else {
+        let StepKind::Effect(effect, member) = &part.kind else {
             debug_assert!(
                 is_prepared || !part.fix().is_some_and(Fix::changes_membership),
                 "a membership change must declare its effect"
             );
-            let stop = guards.late_stop.take().unwrap_or_else(Plan::empty);
+            let stop = guards.late_stop.take().unwrap_or_else(RepairPlan::empty);
             result = result.then(part.clone().into()).then(stop);
             continue;
         };
@@ -89,22 +89,22 @@ pub(super) fn apply(plan: Plan) -> Plan {
     result
 }
 
-fn effects(plan: &Plan) -> impl Iterator<Item = (&Effect, &Member)> {
+fn effects(plan: &RepairPlan) -> impl Iterator<Item = (&StepEffect, &RepairMember)> {
     plan.steps().filter_map(|part| match &part.kind {
-        Kind::Effect(effect, member) => Some((effect, &**member)),
+        StepKind::Effect(effect, member) => Some((effect, &**member)),
         _ => None,
     })
 }
 
 /// Says what must be true first, if the effect would do harm in the state that the doctor has seen.
-fn refuse(effect: &Effect, member: &Member) -> Option<Plan> {
+fn refuse(effect: &StepEffect, member: &RepairMember) -> Option<RepairPlan> {
     let name = &member.identity.name;
     let (condition, guide) = match effect {
-        Effect::Defragment | Effect::Compact => {
+        StepEffect::Defragment | StepEffect::Compact => {
             let shortage = member.state.disk.shortage(name, 1)?;
             (format!("{shortage} Then run the doctor again."), "docs/guides/database-full.md")
         }
-        Effect::Move if member.is_always_needed() => {
+        StepEffect::Move if member.is_always_needed() => {
             let text = format!(
                 "The other members have no quorum without {name}. Run it at its stored peer URL, \
                  and keep it running for `ekctl member update ID --peer-urls {}`. If the stored \
@@ -113,8 +113,10 @@ fn refuse(effect: &Effect, member: &Member) -> Option<Plan> {
             );
             (text, "docs/guides/lost-quorum.md")
         }
-        Effect::Interrupt if member.is_always_needed() => return None,
-        Effect::Interrupt | Effect::Move | Effect::Remove(_) if member.is_needed_now() => {
+        StepEffect::Interrupt if member.is_always_needed() => return None,
+        StepEffect::Interrupt | StepEffect::Move | StepEffect::Remove(_)
+            if member.is_needed_now() =>
+        {
             let remedy = match member.state.cluster.view {
                 Some(view) if view.catching_up_suffices => "Let the other voters catch up",
                 _ => "Start, replace or add other voters",
@@ -127,48 +129,53 @@ fn refuse(effect: &Effect, member: &Member) -> Option<Plan> {
         }
         _ => return None,
     };
-    Some(Plan::refusal(&condition, guide))
+    Some(RepairPlan::refusal(&condition, guide))
 }
 
-fn announce_outage(plan: &Plan) -> Plan {
+fn announce_outage(plan: &RepairPlan) -> RepairPlan {
     let stopped_voters = effects(plan)
-        .filter(|(effect, member)| **effect == Effect::Stop && !member.identity.is_learner)
+        .filter(|(effect, member)| **effect == StepEffect::Stop && !member.identity.is_learner)
         .count();
     let is_outage = effects(plan).any(|(effect, member)| match effect {
-        Effect::Stop => member.state.may_be_up() || member.state.cluster.voters > stopped_voters,
-        Effect::Interrupt => member.is_always_needed(),
+        StepEffect::Stop => {
+            member.state.may_be_up() || member.state.cluster.voters > stopped_voters
+        }
+        StepEffect::Interrupt => member.is_always_needed(),
         _ => false,
     });
     if is_outage {
-        return Plan::note("This stops the whole cluster for a while.");
+        return RepairPlan::note("This stops the whole cluster for a while.");
     }
     let needed =
-        effects(plan).find(|(effect, it)| **effect == Effect::Restart && it.is_needed_now());
-    needed.map_or_else(Plan::empty, |(_, member)| {
+        effects(plan).find(|(effect, it)| **effect == StepEffect::Restart && it.is_needed_now());
+    needed.map_or_else(RepairPlan::empty, |(_, member)| {
         let name = &member.identity.name;
-        Plan::note(format!("The quorum needs {name}, so its restart stops the whole cluster."))
+        RepairPlan::note(format!(
+            "The quorum needs {name}, so its restart stops the whole cluster."
+        ))
     })
 }
 
 /// The old files stay, so the new ones need room of their own.
-fn make_room(plan: &Plan) -> Plan {
+fn make_room(plan: &RepairPlan) -> RepairPlan {
     let shortages = effects(plan).filter_map(|(effect, member)| {
         let copies = match effect {
-            Effect::Restore => MAX_COPIES,
-            Effect::Join => 1,
+            StepEffect::Restore => MAX_COPIES,
+            StepEffect::Join => 1,
             _ => return None,
         };
         member.state.disk.shortage(&member.identity.name, copies)
     });
-    shortages.map(Plan::manual).fold(Plan::empty(), Plan::then)
+    shortages.map(RepairPlan::manual).fold(RepairPlan::empty(), RepairPlan::then)
 }
 
 /// Saves the members that the plan may stop, unless the `earlier` steps do.
-fn save_all(plan: &Plan, earlier: &Plan, stops_cluster: bool) -> Plan {
+fn save_all(plan: &RepairPlan, earlier: &RepairPlan, stops_cluster: bool) -> RepairPlan {
     let mut members = Vec::new();
-    let mut backups = Plan::empty();
+    let mut backups = RepairPlan::empty();
     for (effect, member) in effects(plan) {
-        let keeps_running = matches!(effect, Effect::Disarm | Effect::Defragment | Effect::Compact);
+        let keeps_running =
+            matches!(effect, StepEffect::Disarm | StepEffect::Defragment | StepEffect::Compact);
         if !keeps_running
             && insert(&mut members, member)
             && earlier.steps().filter_map(Step::fix).all(|fix| *fix != member.backup())
@@ -183,41 +190,41 @@ fn save_all(plan: &Plan, earlier: &Plan, stops_cluster: bool) -> Plan {
 #[derive(Default)]
 struct Guards<'p> {
     stops_cluster: bool,
-    stopped: Vec<&'p Member>,
-    compared: Vec<&'p Member>,
+    stopped: Vec<&'p RepairMember>,
+    compared: Vec<&'p RepairMember>,
     /// A stop that follows the next instruction.
-    late_stop: Option<Plan>,
+    late_stop: Option<RepairPlan>,
 }
 
 impl<'p> Guards<'p> {
     /// Returns the steps before an effect, whose `next` command goes to the members `via`.
     fn before(
         &mut self,
-        effect: &Effect,
-        member: &'p Member,
+        effect: &StepEffect,
+        member: &'p RepairMember,
         next: Option<&Fix>,
         via: &[u64],
-    ) -> Plan {
+    ) -> RepairPlan {
         let id = match member.state.id {
             0 => member.identity.name.clone(),
             id => format!("{id:x}"),
         };
         match effect {
-            Effect::Restart | Effect::Restore => Plan::empty(),
-            Effect::Stop => {
+            StepEffect::Restart | StepEffect::Restore => RepairPlan::empty(),
+            StepEffect::Stop => {
                 insert(&mut self.stopped, member);
-                Plan::empty()
+                RepairPlan::empty()
             }
-            Effect::Disarm | Effect::Defragment => identify(member),
-            Effect::Compact => identify(member).then(backup::save_history(member)),
-            Effect::Interrupt if member.is_always_needed() => Plan::empty(),
-            Effect::Interrupt => check_quorum(member, &id).via(via),
-            Effect::Move => check_quorum(member, &id).via(via).then(self.stop(member)),
-            Effect::Remove(_) if is_removed_first(member, next) => {
+            StepEffect::Disarm | StepEffect::Defragment => identify(member),
+            StepEffect::Compact => identify(member).then(backup::save_history(member)),
+            StepEffect::Interrupt if member.is_always_needed() => RepairPlan::empty(),
+            StepEffect::Interrupt => check_quorum(member, &id).via(via),
+            StepEffect::Move => check_quorum(member, &id).via(via).then(self.stop(member)),
+            StepEffect::Remove(_) if is_removed_first(member, next) => {
                 self.late_stop = Some(self.stop(member));
-                Plan::empty()
+                RepairPlan::empty()
             }
-            Effect::Remove(selector) => {
+            StepEffect::Remove(selector) => {
                 let check = match next {
                     // The member may have returned, and this removal would not refuse.
                     Some(Fix::Remove { if_safe: false, .. }) => can_stop(member, selector),
@@ -225,65 +232,65 @@ impl<'p> Guards<'p> {
                 };
                 self.compare(member).then(check).via(via).then(self.stop(member))
             }
-            Effect::Join => self.compare(member).via(via).then(self.stop(member)),
+            StepEffect::Join => self.compare(member).via(via).then(self.stop(member)),
         }
     }
 
-    fn compare(&mut self, member: &'p Member) -> Plan {
+    fn compare(&mut self, member: &'p RepairMember) -> RepairPlan {
         if insert(&mut self.compared, member) {
             backup::compare(member, self.stops_cluster)
         } else {
-            Plan::empty()
+            RepairPlan::empty()
         }
     }
 
-    fn stop(&mut self, member: &'p Member) -> Plan {
+    fn stop(&mut self, member: &'p RepairMember) -> RepairPlan {
         if insert(&mut self.stopped, member) && member.site.can_stop_alone() {
             member.site.stop(&member.identity.name).on(member)
         } else {
-            Plan::empty()
+            RepairPlan::empty()
         }
     }
 }
 
 /// For a member that was not seen to run, the removal is the live check. It fails if the member has
 /// returned or has been replaced, so the plan then stops nothing.
-fn is_removed_first(member: &Member, removal: Option<&Fix>) -> bool {
+fn is_removed_first(member: &RepairMember, removal: Option<&Fix>) -> bool {
     matches!(removal, Some(Fix::Remove { if_safe: true, .. })) && !member.state.is_up()
 }
 
 /// A voter can fail, or a learner can be promoted, between the diagnosis and the stop.
-fn check_quorum(member: &Member, selector: &str) -> Plan {
-    if member.state.may_be_up() { can_stop(member, selector) } else { Plan::empty() }
+fn check_quorum(member: &RepairMember, selector: &str) -> RepairPlan {
+    if member.state.may_be_up() { can_stop(member, selector) } else { RepairPlan::empty() }
 }
 
-fn can_stop(member: &Member, selector: &str) -> Plan {
+fn can_stop(member: &RepairMember, selector: &str) -> RepairPlan {
     let text = format!("Check that the others have a quorum without {}.", member.identity.name);
-    Plan::ekctl(text, [Fix::CanStop { member: selector.to_owned() }])
+    RepairPlan::ekctl(text, [Fix::CanStop { member: selector.to_owned() }])
 }
 
 /// Another etcd can have taken the address of a member that was down.
-fn identify(member: &Member) -> Plan {
+fn identify(member: &RepairMember) -> RepairPlan {
     let id = member.state.id;
     if id == 0 || member.state.runs() {
-        return Plan::empty();
+        return RepairPlan::empty();
     }
     let text = format!("Check that {} answers, and not another etcd.", member.identity.name);
-    Plan::ekctl(text, [Fix::Identify { id }]).via(&[id])
+    RepairPlan::ekctl(text, [Fix::Identify { id }]).via(&[id])
 }
 
 /// Returns the members that receive the first `ekctl` command after instruction `at`.
-fn next_recipients(plan: &Plan, at: usize) -> &[u64] {
+fn next_recipients(plan: &RepairPlan, at: usize) -> &[u64] {
     let mut commands = plan.steps().skip(at).flat_map(|part| &part.commands);
     let found = commands.find_map(|command| match command {
-        Command::Ekctl { via, .. } => Some(via.as_slice()),
-        Command::Shell(_) => None,
+        RepairCommand::Ekctl { via, .. } => Some(via.as_slice()),
+        RepairCommand::Shell(_) => None,
     });
     found.unwrap_or_default()
 }
 
 /// Adds `member` to a set, and returns whether it is new there.
-fn insert<'m>(set: &mut Vec<&'m Member>, member: &'m Member) -> bool {
+fn insert<'m>(set: &mut Vec<&'m RepairMember>, member: &'m RepairMember) -> bool {
     if set.contains(&member) {
         return false;
     }

@@ -2,14 +2,18 @@
 
 use std::path::{Path, PathBuf};
 
-use super::{Deployment, Files, Kubeadm, Rancher, Site};
+use super::{Deployment, FileAccess, Kubeadm, Rancher, Site};
 use crate::base::container::Workload;
-use crate::deployment::Settings;
+use crate::deployment::MemberSettings;
 use crate::deployment::server_config::Flag;
 use crate::format::data_dir::layout;
 
 /// `data` and `wal` are the examined directories, if a command can change them.
-pub(crate) fn find_site(settings: &Settings, data: Option<&Path>, wal: Option<&Path>) -> Site {
+pub(crate) fn find_site(
+    settings: &MemberSettings,
+    data: Option<&Path>,
+    wal: Option<&Path>,
+) -> Site {
     let is_configured = data.is_some_and(|data| settings.has_data_dir(data));
     // The commands must not stop a member to repair some other directory.
     let is_other = data.is_some() && !is_configured && settings.data_dir().is_ok();
@@ -31,18 +35,18 @@ pub(crate) fn find_site(settings: &Settings, data: Option<&Path>, wal: Option<&P
         site.config_files.clone_from(&settings.files);
     }
     site.files = match (data, &settings.workload) {
-        (Some(data), _) => Files::Local {
+        (Some(data), _) => FileAccess::Local {
             data: data.to_owned(),
             wal: wal.map(Path::to_owned).or_else(|| linked_wal(data)),
             may_be_copy: !is_configured,
         },
         (None, Some(Workload::Container(_))) => container_files(settings),
-        (None, _) => Files::Elsewhere,
+        (None, _) => FileAccess::Elsewhere,
     };
     site
 }
 
-fn deployment(settings: &Settings, data: Option<&Path>) -> Deployment {
+fn deployment(settings: &MemberSettings, data: Option<&Path>) -> Deployment {
     let mut paths = data.into_iter().chain(settings.files.iter().map(PathBuf::as_path));
     if let Some(rancher) = paths.find_map(Rancher::of) {
         return Deployment::Rancher(rancher);
@@ -56,9 +60,11 @@ fn deployment(settings: &Settings, data: Option<&Path>) -> Deployment {
     }
 }
 
-fn container_files(settings: &Settings) -> Files {
+fn container_files(settings: &MemberSettings) -> FileAccess {
     let wal = settings.text(Flag::WalDir).map(PathBuf::from);
-    settings.own_data_dir().map_or(Files::Elsewhere, |data| Files::Container { data, wal })
+    settings
+        .own_data_dir()
+        .map_or(FileAccess::Elsewhere, |data| FileAccess::Container { data, wal })
 }
 
 /// Returns the target of `member/wal`, if that is a link. A plan that moved only the link would leave

@@ -1,10 +1,12 @@
 //! Makes room in a database. Both doctors choose among these procedures.
 
 use super::disk::megabytes;
-use super::{Deployment, Effect, Fix, Member, Plan, Presence, await_answer, check};
+use super::{
+    Deployment, Fix, MemberPresence, RepairMember, RepairPlan, StepEffect, await_answer, check,
+};
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Remedy {
+pub(crate) enum SpaceRemedy {
     /// The database already fits its quota.
     Disarm,
     Defragment,
@@ -17,45 +19,47 @@ pub(crate) enum Remedy {
 
 /// A procedure for a cluster that runs.
 pub(crate) struct FreeSpace {
-    pub(crate) remedy: Remedy,
+    pub(crate) remedy: SpaceRemedy,
     pub(crate) has_alarm: bool,
     /// The voter that is saved before a compaction. All voters have the same history.
-    pub(crate) member: Member,
+    pub(crate) member: RepairMember,
     /// The names of the members that are sending a snapshot to a client.
     pub(crate) senders: Vec<String>,
 }
 
 impl FreeSpace {
-    pub(super) fn plan(self) -> Plan {
+    pub(super) fn plan(self) -> RepairPlan {
         let (effect, steps) = match self.remedy {
-            Remedy::Disarm => return clear_alarm(&self.member),
-            Remedy::Defragment => (Effect::Defragment, self.defragment("", self.has_alarm, None)),
-            Remedy::CompactAbove(size) => {
+            SpaceRemedy::Disarm => return clear_alarm(&self.member),
+            SpaceRemedy::Defragment => {
+                (StepEffect::Defragment, self.defragment("", self.has_alarm, None))
+            }
+            SpaceRemedy::CompactAbove(size) => {
                 let alarm = if self.has_alarm { ", and then clear the alarm" } else { "" };
                 let text = format!(
                     "Discard the old revisions only if a database is still too large{alarm}."
                 );
-                let caution = Plan::note(
+                let caution = RepairPlan::note(
                     "Skip the first defragmentation if a disk lacks room for it. A failed one \
                      leaves `member/snap/db.tmp*`, which you must delete.",
                 );
                 let first =
                     self.defragment(" if that is enough", false, Some(format!("used<{size}")));
                 let second = self.compact(&text, Some(format!("size>{size}")));
-                (Effect::Compact, caution.then(first).then(second))
+                (StepEffect::Compact, caution.then(first).then(second))
             }
-            Remedy::Compact => {
+            SpaceRemedy::Compact => {
                 let text = format!(
                     "Discard the old revisions and release their space, for which each member \
                      needs {}.",
                     self.room()
                 );
-                (Effect::Compact, self.compact(&text, None))
+                (StepEffect::Compact, self.compact(&text, None))
             }
         };
-        let mut plan = Plan::empty();
+        let mut plan = RepairPlan::empty();
         if !self.senders.is_empty() {
-            plan = Plan::manual(format!(
+            plan = RepairPlan::manual(format!(
                 "End the snapshot transfer from {}: wait for that backup, or stop its client. A \
                  defragmentation would wait for it, and block all reads until then.",
                 self.senders.join(", ")
@@ -69,73 +73,76 @@ impl FreeSpace {
     }
 
     /// `limit` continues "Release the free space", and `condition` is the value of `--if`.
-    fn defragment(&self, limit: &str, disarm: bool, condition: Option<String>) -> Plan {
+    fn defragment(&self, limit: &str, disarm: bool, condition: Option<String>) -> RepairPlan {
         let text = format!(
             "Release the free space{limit}, which discards nothing. Each member pauses while it is \
              defragmented, and needs {}.",
             self.room()
         );
-        Plan::ekctl(text, [Fix::Reclaim { compact: false, disarm, condition }])
+        RepairPlan::ekctl(text, [Fix::Reclaim { compact: false, disarm, condition }])
     }
 
-    fn compact(&self, text: &str, condition: Option<String>) -> Plan {
+    fn compact(&self, text: &str, condition: Option<String>) -> RepairPlan {
         let text = format!(
             "{text} To keep the old revisions, raise --quota-backend-bytes on every member instead."
         );
-        Plan::ekctl(text, [Fix::Reclaim { compact: true, disarm: self.has_alarm, condition }])
+        RepairPlan::ekctl(text, [Fix::Reclaim { compact: true, disarm: self.has_alarm, condition }])
     }
 }
 
-fn clear_alarm(member: &Member) -> Plan {
+fn clear_alarm(member: &RepairMember) -> RepairPlan {
     let text = "The quota has room for the database, so clear the alarm.";
-    member.declare(Effect::Disarm).then(Plan::ekctl(text, [Fix::DisarmAlarms])).then(check())
+    member
+        .declare(StepEffect::Disarm)
+        .then(RepairPlan::ekctl(text, [Fix::DisarmAlarms]))
+        .then(check())
 }
 
 /// Restarts every member with a larger quota. One that keeps the old quota raises the alarm again.
 pub(crate) struct RaiseQuota {
     pub(crate) bytes: u64,
     /// Each member with the name that the plan calls it, the examined one first.
-    pub(crate) members: Vec<(String, Member)>,
+    pub(crate) members: Vec<(String, RepairMember)>,
     pub(crate) is_running: bool,
 }
 
 impl RaiseQuota {
-    pub(super) fn plan(self) -> Plan {
+    pub(super) fn plan(self) -> RepairPlan {
         let Self { bytes, mut members, is_running } = self;
         let state = &mut members[0].1.state;
         if is_running && !state.is_up() {
-            state.presence = Presence::Runs;
+            state.presence = MemberPresence::Runs;
         }
         let setting = format!("a --quota-backend-bytes of at least {bytes}");
         if let Some(obstacle) =
             members.iter().find_map(|(name, member)| member.obstacle(name, true))
         {
-            return Plan::note(format!("Every member needs {setting}.")).then(obstacle);
+            return RepairPlan::note(format!("Every member needs {setting}.")).then(obstacle);
         }
         let own = &members[0].1;
         let place = own.site.config.as_deref().unwrap_or("the configuration");
         let edit = |whom: &str| {
-            Plan::manual(format!(
+            RepairPlan::manual(format!(
                 "In {place}, give {whom} {setting}, so that you can clear the alarm."
             ))
         };
         // The kubelet restarts a static Pod as soon as its manifest changes.
         let edits_in_turn = matches!(own.site.deployment, Deployment::Kubeadm(_));
-        let edit_one = |name: &str| if edits_in_turn { edit(name) } else { Plan::empty() };
+        let edit_one = |name: &str| if edits_in_turn { edit(name) } else { RepairPlan::empty() };
         let wait = |name: &String| match members.len() {
             1 => await_answer(),
             _ => {
                 let wait = Fix::AwaitMember { name: name.clone() };
-                Plan::ekctl(format!("Wait until {name} answers."), [wait])
+                RepairPlan::ekctl(format!("Wait until {name} answers."), [wait])
             }
         };
-        let mut plan = own.declare(Effect::Restart);
+        let mut plan = own.declare(StepEffect::Restart);
         if !edits_in_turn {
             plan = plan.then(edit("every member"));
         }
         let all_run = is_running && members.iter().all(|(_, member)| member.state.may_be_up());
         if all_run && !edits_in_turn && members.len() > 2 {
-            plan = plan.then(Plan::note(
+            plan = plan.then(RepairPlan::note(
                 "`ekctl member restart -- COMMAND` can do the following restarts, with their checks \
                  and waits (docs/guides/database-full.md).",
             ));
@@ -147,12 +154,12 @@ impl RaiseQuota {
             plan = plan.then(edit_one(name)).then(member.restart(name, true));
         }
         if !is_running && running.iter().any(|(_, member)| !member.state.is_up()) {
-            plan = plan.then(Plan::manual("Start any other member that is stopped."));
+            plan = plan.then(RepairPlan::manual("Start any other member that is stopped."));
         }
-        plan = stopped.iter().map(|(name, _)| wait(name)).fold(plan, Plan::then);
+        plan = stopped.iter().map(|(name, _)| wait(name)).fold(plan, RepairPlan::then);
         for (name, member) in running {
             let restart = edit_one(name).then(member.site.replace_process(name)).on(member);
-            plan = plan.then(member.declare(Effect::Interrupt)).then(restart).then(wait(name));
+            plan = plan.then(member.declare(StepEffect::Interrupt)).then(restart).then(wait(name));
         }
         plan.then(clear_alarm(own))
     }

@@ -3,14 +3,14 @@
 use std::path::{Path, PathBuf};
 
 use super::disk::{OTHER_DISK, SPARE_DIRECTORY};
-use super::{ClusterFacts, Disk, Files, Fix, Member, unused};
+use super::{ClusterFacts, Disk, FileAccess, Fix, RepairMember, unused};
 use crate::base::release::Version;
 use crate::base::release::patches::SNAPSHOT_OF_DELETED_FILE;
 
 /// What the doctor has seen of a member's etcd.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct MemberState {
-    pub(crate) presence: Presence,
+    pub(crate) presence: MemberPresence,
     /// The ID by which a command selects the member, or 0 if it is unknown.
     pub(crate) id: u64,
     pub(crate) version: Option<Version>,
@@ -25,7 +25,7 @@ pub(crate) struct MemberState {
 }
 
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
-pub(crate) enum Presence {
+pub(crate) enum MemberPresence {
     /// It is stopped, or nothing shows that it runs.
     #[default]
     Down,
@@ -43,16 +43,16 @@ pub(crate) enum Presence {
 impl MemberState {
     /// Returns whether it was seen to run, even without an answer.
     pub(crate) fn is_up(&self) -> bool {
-        self.runs() || self.presence == Presence::Silent
+        self.runs() || self.presence == MemberPresence::Silent
     }
 
     pub(super) fn may_be_up(&self) -> bool {
-        self.is_up() || self.presence == Presence::Unknown
+        self.is_up() || self.presence == MemberPresence::Unknown
     }
 
     /// Returns whether it runs, and has not failed to answer.
     pub(crate) fn runs(&self) -> bool {
-        matches!(self.presence, Presence::Runs | Presence::Answers)
+        matches!(self.presence, MemberPresence::Runs | MemberPresence::Answers)
     }
 
     /// Older releases open the database again by its path to send a snapshot.
@@ -62,7 +62,7 @@ impl MemberState {
     }
 }
 
-impl Member {
+impl RepairMember {
     /// Returns the command that saves the data of the running member.
     pub(crate) fn backup(&self) -> Fix {
         let file = self.backup_file();
@@ -93,7 +93,7 @@ impl Member {
     /// Returns whether `directory` is in the member's data directory or on its container's volume.
     fn holds(&self, directory: &Path) -> bool {
         let mut own = Vec::from_iter(&self.site.volume);
-        if let Files::Local { data, wal, .. } = &self.site.files {
+        if let FileAccess::Local { data, wal, .. } = &self.site.files {
             own.extend([data].into_iter().chain(wal));
         }
         let Ok(directory) = directory.canonicalize() else { return true };

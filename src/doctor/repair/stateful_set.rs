@@ -5,7 +5,9 @@ use std::path::Path;
 use serde_json::{Value, json};
 
 use super::container::bitnami_script;
-use super::{Command, Deployment, Kubeadm, Plan, Rancher, Site, Storage, as_one};
+use super::{
+    DataPersistence, Deployment, Kubeadm, Rancher, RepairCommand, RepairPlan, Site, as_one,
+};
 use crate::base::container::Pod;
 use crate::base::container::manifest::{Owner, PodContainer, StatefulSetSpec, UpdateStrategy};
 use crate::base::text::shell::quote;
@@ -30,7 +32,7 @@ impl std::fmt::Debug for StatefulSet {
 }
 
 pub(super) fn site(pod: &Pod, data: Option<&Path>) -> Site {
-    Site { storage: Storage::of_pod(pod, data), ..by_owner(pod) }
+    Site { storage: DataPersistence::of_pod(pod, data), ..by_owner(pod) }
 }
 
 fn by_owner(pod: &Pod) -> Site {
@@ -126,30 +128,30 @@ impl StatefulSet {
         self.on_set("patch", &format!("--type json -p {}", quote(&patch.to_string())))
     }
 
-    pub(super) fn stop(&self) -> Plan {
+    pub(super) fn stop(&self) -> RepairPlan {
         let text = "Stop etcd by scaling its StatefulSet to 0.";
         if self.claims().is_empty() || self.spec.claim_retention.when_scaled != "Retain" {
-            return Plan::manual(format!(
+            return RepairPlan::manual(format!(
                 "Make sure that its volume outlives a scale-down. {text}"
             ));
         }
-        Plan::shell(text, [self.on_set("scale", "--replicas=0")])
+        RepairPlan::shell(text, [self.on_set("scale", "--replicas=0")])
     }
 
-    pub(super) fn start(&self) -> Plan {
+    pub(super) fn start(&self) -> RepairPlan {
         let replicas = self.spec.replicas.unwrap_or(1);
-        Plan::shell("Start etcd.", [self.on_set("scale", &format!("--replicas={replicas}"))])
+        RepairPlan::shell("Start etcd.", [self.on_set("scale", &format!("--replicas={replicas}"))])
     }
 
-    pub(super) fn restart(&self) -> Plan {
-        Plan::shell(format!("Restart the Pod {}.", self.pod.name), [self.delete_pod()])
+    pub(super) fn restart(&self) -> RepairPlan {
+        RepairPlan::shell(format!("Restart the Pod {}.", self.pod.name), [self.delete_pod()])
     }
 
     fn delete_pod(&self) -> String {
         self.kubectl(&format!("delete pod {}", quote(&self.pod.name)))
     }
 
-    pub(super) fn repair_volume(&self) -> Plan {
+    pub(super) fn repair_volume(&self) -> RepairPlan {
         let volume =
             self.claims().first().map_or("its volume".to_owned(), |it| format!("the claim {it}"));
         let others = if self.spec.replicas == Some(1) {
@@ -159,7 +161,7 @@ impl StatefulSet {
              URL, and with all members in --initial-cluster. Otherwise, the other Pods can form a \
              second cluster."
         };
-        Plan::manual(format!(
+        RepairPlan::manual(format!(
             "Mount {volume} in a temporary Pod that has etcdkit, or find it on its node. Run `ekutl \
              doctor DIR` on the data directory there, and then its salvage and restore commands. Add \
              its --min-revision to the last check below.{others}"
@@ -181,46 +183,51 @@ impl StatefulSet {
     }
 
     /// Starts the Pod on an empty volume, without restarting the others.
-    pub(super) fn join(&self, add: Plan, promote: Plan, storage: Storage) -> Plan {
-        let is_volatile = matches!(storage, Storage::Volatile(_));
+    pub(super) fn join(
+        &self,
+        add: RepairPlan,
+        promote: RepairPlan,
+        storage: DataPersistence,
+    ) -> RepairPlan {
+        let is_volatile = matches!(storage, DataPersistence::Volatile(_));
         let join = add
             .then(if is_volatile { self.restart() } else { self.replace_volumes() })
             .then(promote);
         let strategy = self.spec.update_strategy.as_ref();
         let on_delete = UpdateStrategy { kind: "OnDelete".to_owned(), ..UpdateStrategy::default() };
         let rolls = strategy.is_none_or(|it| it.kind != on_delete.kind);
-        let hold = Plan::shell(
+        let hold = RepairPlan::shell(
             "Keep the other Pods from restarting. Pause any tool that reverts changes to the StatefulSet.",
             rolls.then(|| self.set_strategy(&on_delete)),
         );
         let (prepare, undo) = match self.state_change() {
             StateChange::Unnecessary => return join,
             StateChange::Commands { apply, undo } => (
-                hold.then(Plan::shell("Make new Pods join the existing cluster.", [apply])),
-                Plan::shell("Restore the template.", [undo]),
+                hold.then(RepairPlan::shell("Make new Pods join the existing cluster.", [apply])),
+                RepairPlan::shell("Restore the template.", [undo]),
             ),
             StateChange::ByHand => (
-                hold.then(Plan::manual(format!(
+                hold.then(RepairPlan::manual(format!(
                     "Set {STATE_FLAG} to `existing` where the Pods get their settings."
                 ))),
-                Plan::manual("Undo that change."),
+                RepairPlan::manual("Undo that change."),
             ),
         };
         if is_volatile {
-            return prepare.then(join).then(Plan::note(format!(
+            return prepare.then(join).then(RepairPlan::note(format!(
                 "Keep the cluster state `existing` and the strategy OnDelete. Any rollout would \
                  erase the data of {} again, because it has no lasting volume.",
                 self.pod.name
             )));
         }
         let resume = match strategy {
-            None => Plan::manual("Restore the update strategy."),
-            Some(_) if !rolls => Plan::empty(),
-            Some(strategy) => Plan::shell(
+            None => RepairPlan::manual("Restore the update strategy."),
+            Some(_) if !rolls => RepairPlan::empty(),
+            Some(strategy) => RepairPlan::shell(
                 format!("Restore the update strategy, which restarts only {}.", self.pod.name),
                 [self.set_strategy(strategy)],
             )
-            .then(Plan::shell(
+            .then(RepairPlan::shell(
                 "Wait for that restart.",
                 [self.on_set("rollout status", "--timeout=10m")],
             )),
@@ -228,11 +235,11 @@ impl StatefulSet {
         prepare.then(join).then(undo).then(resume)
     }
 
-    fn replace_volumes(&self) -> Plan {
+    fn replace_volumes(&self) -> RepairPlan {
         let claims = self.claims();
         let pod = &self.pod.name;
         if claims.is_empty() {
-            return Plan::manual(format!(
+            return RepairPlan::manual(format!(
                 "{pod} has no claim of its own. Move `member` out of its \
                  data directory on its node."
             ))
@@ -241,19 +248,19 @@ impl StatefulSet {
         let note = "Without a provisioner, create an empty PersistentVolume first. If the old one no \
                     longer exists, only delete the claim and the Pod.";
         let text = format!("Give {pod} a new volume, and retain the old one.");
-        Plan::note(note)
-            .then(Plan::each(text, claims.into_iter().map(|claim| self.release_claim(claim))))
+        RepairPlan::note(note)
+            .then(RepairPlan::each(text, claims.into_iter().map(|claim| self.release_claim(claim))))
             .then(self.restart())
     }
 
     /// Returns the command that deletes a claim, and retains its volume.
-    fn release_claim(&self, claim: &str) -> Command {
+    fn release_claim(&self, claim: &str) -> RepairCommand {
         let claim = quote(claim);
         let volume = self.kubectl(&format!("get pvc {claim} -o jsonpath='{{.spec.volumeName}}'"));
         let patch = json!({"spec": {"persistentVolumeReclaimPolicy": "Retain"}});
         let retain = self.kubectl(&format!("patch pv \"$({volume})\" -p '{patch}'"));
         let delete = self.kubectl(&format!("delete pvc {claim} --wait=false"));
-        Command::Shell(as_one(&[retain, delete]))
+        RepairCommand::Shell(as_one(&[retain, delete]))
     }
 
     /// Changes the value at a JSON `pointer` into the template's container with the index `at`.

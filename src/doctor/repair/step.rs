@@ -3,11 +3,11 @@
 use serde::Serialize;
 
 use super::host::Host;
-use super::{Effect, Fix, Member};
+use super::{Fix, RepairMember, StepEffect};
 
 /// A command of a plan. Each doctor adds its own connection flags to those of `ekctl`.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) enum Command {
+pub(crate) enum RepairCommand {
     /// `via` has the IDs of the members to send it to. If it is empty, the doctor chooses them.
     Ekctl {
         fix: Fix,
@@ -17,7 +17,7 @@ pub(crate) enum Command {
 }
 
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) enum Kind {
+pub(crate) enum StepKind {
     /// Something to do. Without a command, the user does it by hand.
     Action,
     /// An action of a finished plan that saves a member's data.
@@ -27,7 +27,7 @@ pub(crate) enum Kind {
     /// The condition under which the rest of the procedure applies.
     Option,
     /// A declaration for the safeguards. A finished plan has none.
-    Effect(Effect, Box<Member>),
+    Effect(StepEffect, Box<RepairMember>),
 }
 
 /// An instruction. It is safe only as a part of its [`Procedure`](super::Procedure).
@@ -39,7 +39,7 @@ pub(crate) struct Step<C = String> {
     pub(crate) description: String,
     pub(crate) commands: Vec<C>,
     #[serde(skip)]
-    pub(crate) kind: Kind,
+    pub(crate) kind: StepKind,
     /// The connection flags with which the command of a finished plan ends.
     #[serde(skip)]
     pub(super) connection: String,
@@ -49,7 +49,7 @@ pub(crate) struct Step<C = String> {
 }
 
 impl<C> Step<C> {
-    pub(super) fn new(kind: Kind, description: impl Into<String>, commands: Vec<C>) -> Self {
+    pub(super) fn new(kind: StepKind, description: impl Into<String>, commands: Vec<C>) -> Self {
         Self {
             description: description.into(),
             commands,
@@ -61,13 +61,13 @@ impl<C> Step<C> {
 
     /// Returns whether the user must carry out this instruction without a command.
     pub(crate) fn is_manual(&self) -> bool {
-        self.kind == Kind::Action && self.commands.is_empty()
+        self.kind == StepKind::Action && self.commands.is_empty()
     }
 
     pub(super) fn is_blank(&self) -> bool {
         self.description.is_empty()
             && self.commands.is_empty()
-            && !matches!(self.kind, Kind::Effect(..))
+            && !matches!(self.kind, StepKind::Effect(..))
     }
 }
 
@@ -78,12 +78,12 @@ impl Step {
     }
 }
 
-impl Step<Command> {
+impl Step<RepairCommand> {
     /// Returns the `ekctl` command of this instruction.
     pub(super) fn fix(&self) -> Option<&Fix> {
         match self.commands.first()? {
-            Command::Ekctl { fix, .. } => Some(fix),
-            Command::Shell(_) => None,
+            RepairCommand::Ekctl { fix, .. } => Some(fix),
+            RepairCommand::Shell(_) => None,
         }
     }
 }

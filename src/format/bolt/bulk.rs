@@ -108,7 +108,7 @@ struct Levels {
 
 /// Builds a database from buckets and keys that arrive in ascending order.
 #[derive(Debug)]
-pub struct Bulk {
+pub struct BulkBuilder {
     handle: Arc<dyn Handle>,
     page_size: usize,
     next_page: u64,
@@ -119,7 +119,7 @@ pub struct Bulk {
     bucket: Option<(Vec<u8>, u64, Levels)>,
 }
 
-impl Bulk {
+impl BulkBuilder {
     /// Creates a builder that writes to the empty file `handle`. `page_size` is in bytes.
     pub fn new(handle: Arc<dyn Handle>, page_size: u32) -> Self {
         let page_size = page_size as usize;

@@ -50,7 +50,7 @@ pub enum WriteError {
     /// A plain key was used as a bucket, or a bucket as a plain key.
     #[error("{}: key {key:02x?} is {found}, not {expected}", file.display())]
     Incompatible { file: PathBuf, key: Vec<u8>, expected: &'static str, found: &'static str },
-    /// A key passed to [`Bulk`](super::Bulk) does not sort after the previous key.
+    /// A key passed to [`BulkBuilder`](super::BulkBuilder) does not sort after the previous key.
     #[error("{}: keys out of order: {key:02x?} after {last:02x?}", file.display())]
     Order { file: PathBuf, last: Vec<u8>, key: Vec<u8> },
 }
@@ -215,13 +215,13 @@ impl Db {
     ///
     /// # Errors
     /// Fails if the file has outgrown its memory map and a larger map cannot be created.
-    pub fn snapshot(&mut self) -> Result<Snapshot, disk::Error> {
+    pub fn snapshot(&mut self) -> Result<CommitSnapshot, disk::Error> {
         self.extend_map()?;
         let readers = Arc::clone(&self.state.readers);
         let meta = self.state.meta;
         readers.enter(meta.txid);
         let window = Arc::clone(&self.window);
-        Ok(Snapshot { window, meta, readers, cached_bucket: OnceLock::new() })
+        Ok(CommitSnapshot { window, meta, readers, cached_bucket: OnceLock::new() })
     }
 
     /// Extends or replaces the memory map, so that it covers the whole file.
@@ -375,7 +375,7 @@ fn scan_free_pages(
 }
 
 /// A read-only view of one commit. Its pages are not reused until it is dropped.
-pub struct Snapshot {
+pub struct CommitSnapshot {
     window: Arc<dyn Window>,
     meta: Meta,
     readers: Arc<Readers>,
@@ -383,7 +383,7 @@ pub struct Snapshot {
     cached_bucket: OnceLock<(Box<[u8]>, Pgid, u64)>,
 }
 
-impl Snapshot {
+impl CommitSnapshot {
     /// Returns a read transaction on this snapshot.
     pub fn tx(&self) -> Tx<'_> {
         Tx::pinned(&*self.window, self.meta)
@@ -418,7 +418,7 @@ impl Snapshot {
     }
 
     /// Returns the two meta pages that start a file copy of this snapshot. Read the remaining
-    /// pages, from page 2 on, from [`Snapshot::image`].
+    /// pages, from page 2 on, from [`CommitSnapshot::image`].
     pub(crate) fn meta_pages(&self) -> [Vec<u8>; 2] {
         [0, 1].map(|id| {
             let mut meta = self.meta;
@@ -447,14 +447,14 @@ impl fmt::Debug for Db {
     }
 }
 
-impl fmt::Debug for Snapshot {
+impl fmt::Debug for CommitSnapshot {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let file = self.window.path();
-        f.debug_struct("Snapshot").field("file", &file).field("meta", &self.meta).finish()
+        f.debug_struct("CommitSnapshot").field("file", &file).field("meta", &self.meta).finish()
     }
 }
 
-impl Drop for Snapshot {
+impl Drop for CommitSnapshot {
     fn drop(&mut self) {
         self.readers.leave(self.meta.txid);
     }
@@ -609,7 +609,7 @@ impl<'a> WriteTx<'a> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::base::disk::{InMemory, Memory};
+    use crate::base::disk::{InMemory, MemoryImage};
     use crate::format::bolt::Metas;
 
     #[test]
@@ -621,7 +621,7 @@ mod tests {
             tx.bucket_or_create(name).unwrap();
             tx.commit().unwrap();
             let content = db.snapshot().unwrap().meta_pages().concat();
-            let metas = Metas::read(&Memory { name: "copy".into(), content }).unwrap();
+            let metas = Metas::read(&MemoryImage { name: "copy".into(), content }).unwrap();
             let length = db.meta().hwm.0 * u64::from(db.meta().page_size);
             assert_eq!(metas.copied_pages(), Some(length));
         }

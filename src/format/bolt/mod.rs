@@ -16,8 +16,8 @@
 //! accept any bytes, and report corruption as an error with its offset. [`check`] lists all
 //! structural damage in a file.
 //!
-//! The writer (`Db` for transactions, and `Bulk` for building a file from sorted keys) is internal
-//! to etcdkit, and is hidden from this documentation.
+//! The writer (`Db` for transactions, and `BulkBuilder` for building a file from sorted keys) is
+//! internal to etcdkit, and is hidden from this documentation.
 //!
 //! # Examples
 //!
@@ -62,9 +62,9 @@ pub(crate) mod trailer;
 mod tx;
 
 pub use bucket::{Bucket, Parts, Root};
-pub(crate) use bulk::{Bulk, SCAN_RELEASE_BYTES};
+pub(crate) use bulk::{BulkBuilder, SCAN_RELEASE_BYTES};
 pub use cursor::{Cursor, Entry};
-pub(crate) use db::{Db, Options, Snapshot, WriteError, WriteTx};
+pub(crate) use db::{CommitSnapshot, Db, Options, WriteError, WriteTx};
 pub use meta::{Meta, MetaFault};
 pub(crate) use page::with_leaf_element;
 pub use page::{BranchElement, Fault, Kind, LeafElement, Page, PageHeader, Pgid};

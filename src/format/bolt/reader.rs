@@ -79,8 +79,8 @@ impl Metas {
     /// Returns the length of the database in bytes, if the file looks like a snapshot.
     ///
     /// In a file from `snapshot save` or a leader's snapshot transfer, the two metas are equal,
-    /// except that page 0's txid is 1 higher. A file that `Bulk` built with an even txid also
-    /// matches this pattern, until its first commit.
+    /// except that page 0's txid is 1 higher. A file that `BulkBuilder` built with an even txid
+    /// also matches this pattern, until its first commit.
     ///
     /// The metas of a live database describe two different commits, so they match only if the last
     /// commit changed nothing. That cannot happen since etcd 3.5, which rewrites the consistent

@@ -10,7 +10,7 @@ use super::error::{Error, ErrorKind};
 use super::extract::{Extractor, relative_path};
 use super::format::{Format, peek};
 use super::open::MAX_DEPTH;
-use super::{Options, Scratch};
+use super::{InputOptions, Scratch};
 use crate::base::diagnostic::Diagnostic;
 
 /// The files of an archive. Dropping it removes them.
@@ -31,7 +31,7 @@ impl Bundle {
         name: &str,
         input: impl Read,
         depth: usize,
-        options: &mut Options,
+        options: &mut InputOptions,
     ) -> Self {
         let mut bundle = Self::default();
         bundle.failure = bundle.extract(input, depth, options).err().map(|kind| {
@@ -51,7 +51,7 @@ impl Bundle {
         &mut self,
         input: impl Read,
         depth: usize,
-        options: &mut Options,
+        options: &mut InputOptions,
     ) -> Result<(), ErrorKind> {
         if depth >= MAX_DEPTH {
             return Err(ErrorKind::TooDeep(MAX_DEPTH));

@@ -10,7 +10,7 @@ use std::path::{Component, Path, PathBuf};
 use super::error::ErrorKind;
 use super::open::OnProgress;
 use super::scratch::Scratch;
-use super::{Options, gardener};
+use super::{InputOptions, gardener};
 use crate::format::data_dir::layout;
 
 /// Files are written in blocks of this size. A block of zeros becomes a hole.
@@ -28,7 +28,7 @@ pub(super) struct Extractor<'a> {
     pub(super) deltas: Vec<PathBuf>,
     pub(super) progress: OnProgress<'a>,
     scratch: &'a Scratch,
-    options: &'a Options,
+    options: &'a InputOptions,
     selection: &'a Path,
     pub(super) bytes: u64,
     pub(super) entries: u64,
@@ -40,7 +40,7 @@ impl<'a> Extractor<'a> {
         scratch: &'a Scratch,
         depth: usize,
         selection: &'a Path,
-        options: &'a Options,
+        options: &'a InputOptions,
         progress: OnProgress<'a>,
     ) -> Self {
         // Commands look at the WAL next to a member's database, so keep the whole member.

@@ -36,7 +36,9 @@ pub(crate) use crate::base::text::{decode_text, to_utf8};
 pub(crate) use bundle::Bundle;
 pub(crate) use compression::decompress;
 pub(crate) use error::Error;
-pub(crate) use open::{History, Input, Options, SeparateWal, Subject, open, open_fetched};
+pub(crate) use open::{
+    HistoryRetention, InputOptions, InputSubject, SeparateWal, UnpackedInput, open, open_fetched,
+};
 pub(crate) use scratch::Scratch;
 pub(crate) use select::{is_backup, is_blank, is_named_snapshot, may_be_backup};
-pub(crate) use text::{Content, NotText, open_text};
+pub(crate) use text::{NotText, TextContent, open_text};

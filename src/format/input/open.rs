@@ -27,7 +27,7 @@ pub(super) type OnProgress<'a> = &'a dyn Fn(u64, Option<u64>) -> ControlFlow<()>
 
 /// Settings for [`open`].
 #[derive(Debug, Clone)]
-pub(crate) struct Options {
+pub(crate) struct InputOptions {
     /// The parent of the temporary directory.
     pub(crate) temporary: PathBuf,
     /// The file or directory to use inside an archive.
@@ -41,13 +41,13 @@ pub(crate) struct Options {
     /// Whether to store a stream that has no known signature, as a rescue must.
     pub(crate) accepts_unknown: bool,
     pub(crate) identities: Identities,
-    pub(crate) history: History,
-    pub(crate) subject: Subject,
+    pub(crate) history: HistoryRetention,
+    pub(crate) subject: InputSubject,
 }
 
 /// What the caller reads. This decides what happens to a database that has no keys of etcd.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Subject {
+pub(crate) enum InputSubject {
     /// The keys. The output of `etcdctl backup` is an error, unless a snapshot is beside it.
     Keys,
     /// The files that etcd would start on. Unlike `Keys`, this never narrows a data directory to a
@@ -61,14 +61,14 @@ pub(crate) enum Subject {
 
 /// What a snapshot that is built from a continuous backup has of the earlier revisions.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum History {
+pub(crate) enum HistoryRetention {
     Keep,
     /// For a cluster that must take writes. This and `Drop` also clear a NOSPACE alarm.
     DropIfLarge,
     Drop,
 }
 
-impl Default for Options {
+impl Default for InputOptions {
     fn default() -> Self {
         let temporary = std::env::temp_dir();
         Self {
@@ -79,15 +79,15 @@ impl Default for Options {
             accepts_json: false,
             accepts_unknown: false,
             identities: Identities::default(),
-            history: History::Keep,
-            subject: Subject::Keys,
+            history: HistoryRetention::Keep,
+            subject: InputSubject::Keys,
         }
     }
 }
 
 /// A readable file or directory. Dropping it removes anything that was unpacked.
 #[derive(Debug)]
-pub(crate) struct Input {
+pub(crate) struct UnpackedInput {
     name: String,
     path: PathBuf,
     scratch: Option<Scratch>,
@@ -125,7 +125,7 @@ impl Notes {
     }
 }
 
-impl Input {
+impl UnpackedInput {
     /// Takes `path` as it is, without unpacking it.
     pub(crate) fn plain(path: &Path) -> Self {
         let name = path.display().to_string();
@@ -170,7 +170,8 @@ impl Input {
         &self.notes.warnings
     }
 
-    /// Describes newer keys in the backup that are not read. [`Input::warnings`] does not have it.
+    /// Describes newer keys in the backup that are not read. [`UnpackedInput::warnings`] does not
+    /// have it.
     pub(crate) fn omission(&self) -> Option<&str> {
         self.notes.omission.as_deref()
     }
@@ -182,7 +183,7 @@ impl Input {
         }
     }
 
-    /// Returns whether [`Input::path`] is a temporary copy.
+    /// Returns whether [`UnpackedInput::path`] is a temporary copy.
     pub(crate) fn is_unpacked(&self) -> bool {
         self.scratch.is_some()
     }
@@ -213,11 +214,11 @@ impl Input {
 /// `progress` is first called before any temporary file is created.
 pub(crate) fn open(
     path: &Path,
-    options: &Options,
+    options: &InputOptions,
     progress: OnProgress<'_>,
-) -> Result<Input, Error> {
+) -> Result<UnpackedInput, Error> {
     let is_v2 = is_v2_backup(path);
-    let is_taken_as_is = is_stdin(path) || is_v2 && options.subject == Subject::RaftFiles;
+    let is_taken_as_is = is_stdin(path) || is_v2 && options.subject == InputSubject::RaftFiles;
     let inner = if is_taken_as_is { Ok(None) } else { snapshot_in(path) };
     let inner = inner.map_err(|kind| Error { name: path.display().to_string(), kind })?;
     let path = inner.as_deref().unwrap_or(path);
@@ -230,8 +231,8 @@ pub(crate) fn open(
     }
     let name = if is_stdin(path) { "<stdin>".to_owned() } else { path.display().to_string() };
     match unpack(path, options, progress, &mut notes) {
-        Ok((path, None)) => Ok(Input { notes, ..Input::plain(&path) }),
-        Ok((path, scratch)) => Ok(Input { name, path, scratch, notes, wal: None }),
+        Ok((path, None)) => Ok(UnpackedInput { notes, ..UnpackedInput::plain(&path) }),
+        Ok((path, scratch)) => Ok(UnpackedInput { name, path, scratch, notes, wal: None }),
         Err(kind) => Err(Error { name, kind }),
     }
 }
@@ -242,10 +243,10 @@ type Fetch<'a> = &'a mut dyn FnMut(&Path) -> Result<(PathBuf, Vec<String>), Diag
 /// Like [`open`], for an input that `fetch` has to download or build first.
 pub(crate) fn open_fetched(
     name: &Path,
-    options: &Options,
+    options: &InputOptions,
     progress: OnProgress<'_>,
     fetch: Fetch<'_>,
-) -> Result<Input, Error> {
+) -> Result<UnpackedInput, Error> {
     let name = name.display().to_string();
     let mut open = || {
         let fetched = new_scratch(options, progress)?;
@@ -253,12 +254,12 @@ pub(crate) fn open_fetched(
         let mut notes = Notes { warnings, ..Notes::default() };
         let (path, unpacked) = unpack(&file, options, progress, &mut notes)?;
         let scratch = unpacked.or(Some(fetched));
-        Ok(Input { name: name.clone(), path, scratch, notes, wal: None })
+        Ok(UnpackedInput { name: name.clone(), path, scratch, notes, wal: None })
     };
     open().map_err(|kind| Error { name, kind })
 }
 
-fn new_scratch(options: &Options, progress: OnProgress<'_>) -> Result<Scratch, ErrorKind> {
+fn new_scratch(options: &InputOptions, progress: OnProgress<'_>) -> Result<Scratch, ErrorKind> {
     if progress(0, None).is_break() {
         return Err(ErrorKind::Cancelled);
     }
@@ -269,15 +270,15 @@ fn new_scratch(options: &Options, progress: OnProgress<'_>) -> Result<Scratch, E
 /// Removes the packaging, and checks that the content has what the caller reads.
 fn unpack(
     path: &Path,
-    options: &Options,
+    options: &InputOptions,
     progress: OnProgress<'_>,
     notes: &mut Notes,
 ) -> Result<(PathBuf, Option<Scratch>), ErrorKind> {
     let (path, scratch) = remove_layers(path, options, progress, notes)?;
     if is_v2_backup(&path) {
         match options.subject {
-            Subject::Keys | Subject::Member => return Err(ErrorKind::V2Backup),
-            Subject::Buckets | Subject::RaftFiles => {
+            InputSubject::Keys | InputSubject::Member => return Err(ErrorKind::V2Backup),
+            InputSubject::Buckets | InputSubject::RaftFiles => {
                 notes.warnings.push(format!("the input {V2_BACKUP}"))
             }
         }
@@ -286,19 +287,19 @@ fn unpack(
 }
 
 /// Keeps the WAL from a snapshot that was copied over a member's database. Returns the path to read.
-fn separate_snapshot(path: PathBuf, subject: Subject, notes: &mut Notes) -> PathBuf {
+fn separate_snapshot(path: PathBuf, subject: InputSubject, notes: &mut Notes) -> PathBuf {
     let Some(member) = member_of(&path) else { return path };
     let is_directory = path.is_dir();
     let file = if is_directory { member.join(layout::DATABASE_IN_MEMBER) } else { path.clone() };
     match subject {
-        Subject::Keys if has_valid_hash(&file) => {
+        InputSubject::Keys if has_valid_hash(&file) => {
             let text = "the member's database is a snapshot, so no WAL is applied to it";
             notes.warnings.push(text.to_owned());
             notes.rejects_wal = true;
             notes.is_narrowed = is_directory;
             file
         }
-        Subject::Member if is_directory && has_valid_hash(&file) => {
+        InputSubject::Member if is_directory && has_valid_hash(&file) => {
             let text = "the member's database is a snapshot, and etcd would apply the WAL to it; \
                 to get the snapshot's keys, restore it instead";
             notes.warnings.push(text.to_owned());
@@ -310,7 +311,7 @@ fn separate_snapshot(path: PathBuf, subject: Subject, notes: &mut Notes) -> Path
 
 fn remove_layers(
     path: &Path,
-    options: &Options,
+    options: &InputOptions,
     progress: OnProgress<'_>,
     notes: &mut Notes,
 ) -> Result<(PathBuf, Option<Scratch>), ErrorKind> {
@@ -365,7 +366,7 @@ enum Source {
 
 impl Source {
     /// Returns `None` if the readers can use `path` as it is.
-    fn open(path: &Path, options: &Options) -> Result<Option<Self>, ErrorKind> {
+    fn open(path: &Path, options: &InputOptions) -> Result<Option<Self>, ErrorKind> {
         if is_stdin(path) {
             if io::stdin().is_terminal() {
                 return Err(ErrorKind::Terminal);
@@ -397,7 +398,7 @@ impl Source {
     fn extract(
         self,
         extractor: &mut Extractor<'_>,
-        options: &Options,
+        options: &InputOptions,
     ) -> Result<Option<PathBuf>, ErrorKind> {
         let (file, name) = match self {
             Self::Zip(file) => return extract_zip(file, extractor).map(|()| None),

@@ -19,7 +19,7 @@ use super::extract::{Extractor, is_macos_metadata};
 use super::format::{Format, peek};
 use super::gardener;
 use super::v2_backup::is_v2_backup;
-use super::{Subject, decompress};
+use super::{InputSubject, decompress};
 use crate::base::disk::parent_of;
 use crate::format::data_dir::layout;
 use crate::format::{snap, wal};
@@ -53,7 +53,7 @@ pub(super) fn choose(
     archive: &Extractor<'_>,
     selection: Option<&Path>,
     nested: &Path,
-    subject: Subject,
+    subject: InputSubject,
 ) -> Result<PathBuf, ErrorKind> {
     let is_explicit = selection.is_some();
     let selection = selection.unwrap_or(Path::new(""));
@@ -101,14 +101,18 @@ pub(super) fn choose(
 }
 
 /// Counts the output of `etcdctl backup` and the snapshot in its directory as one candidate.
-fn merge_v2_backups(candidates: &mut Vec<&Path>, root: &Path, subject: Subject) {
+fn merge_v2_backups(candidates: &mut Vec<&Path>, root: &Path, subject: InputSubject) {
     let is_v2_directory =
         |path: &&Path| candidates.contains(path) && is_v2_backup(&root.join(path));
     let parents = candidates.iter().copied().filter_map(Path::parent);
     let directories: Vec<&Path> = parents.filter(is_v2_directory).collect();
     candidates.retain(|path| match subject {
-        Subject::Keys | Subject::Member | Subject::Buckets => !directories.contains(path),
-        Subject::RaftFiles => path.parent().is_none_or(|parent| !directories.contains(&parent)),
+        InputSubject::Keys | InputSubject::Member | InputSubject::Buckets => {
+            !directories.contains(path)
+        }
+        InputSubject::RaftFiles => {
+            path.parent().is_none_or(|parent| !directories.contains(&parent))
+        }
     });
 }
 

@@ -3,11 +3,11 @@
 use std::io::{Cursor, Read};
 use std::path::PathBuf;
 
-use super::Options;
+use super::InputOptions;
 use super::error::ErrorKind;
 use super::format::Format;
 use super::select::is_raft_file;
-use crate::base::disk::Memory;
+use crate::base::disk::MemoryImage;
 use crate::base::text::is_utf16;
 use crate::base::text::yaml::{self, HEAD_BYTES};
 use crate::format::bolt::check::guess_page_size;
@@ -20,9 +20,9 @@ use crate::format::{snap, wal};
 pub(super) fn check(
     mut stream: impl Read,
     name: PathBuf,
-    options: &Options,
+    options: &InputOptions,
 ) -> Result<impl Read, ErrorKind> {
-    let mut head = Memory { name, content: Vec::new() };
+    let mut head = MemoryImage { name, content: Vec::new() };
     stream.by_ref().take(HEAD_BYTES).read_to_end(&mut head.content)?;
     // A shorter stream is stored, and its reader says what is wrong with it.
     if head.content.len() as u64 == HEAD_BYTES && !options.accepts_unknown && !is_known(&head) {
@@ -35,7 +35,7 @@ pub(super) fn check(
 }
 
 /// Returns whether `head` starts an archive or one of etcd's files, which may be damaged.
-fn is_known(head: &Memory) -> bool {
+fn is_known(head: &MemoryImage) -> bool {
     // The readers take a file with one of etcd's names for what its name says.
     let has_etcd_name = head.name.ends_with(layout::DATABASE_NAME) || is_raft_file(&head.name);
     has_etcd_name

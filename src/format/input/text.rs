@@ -8,7 +8,7 @@ use encoding_rs_io::DecodeReaderBytesBuilder;
 use super::decompress;
 use super::format::{Format, peek};
 use crate::base::diagnostic::Diagnostic;
-use crate::base::disk::Memory;
+use crate::base::disk::MemoryImage;
 use crate::base::text::shell::quote_path;
 use crate::format::wal;
 
@@ -41,20 +41,20 @@ impl NotText {
 }
 
 /// A decompressed input.
-pub(crate) enum Content<'a> {
+pub(crate) enum TextContent<'a> {
     /// UTF-8, which is not validated.
     Text(Box<dyn Read + 'a>),
     /// A tar or zip archive, which may hold text files.
     Archive(Box<dyn Read + 'a>),
 }
 
-pub(crate) fn open_text<'a>(input: impl Read + 'a) -> Result<Content<'a>, NotText> {
+pub(crate) fn open_text<'a>(input: impl Read + 'a) -> Result<TextContent<'a>, NotText> {
     let (format, input) = peek(decompress(input)?)?;
     if matches!(format, Format::Tar | Format::Zip) {
-        return Ok(Content::Archive(Box::new(input)));
+        return Ok(TextContent::Archive(Box::new(input)));
     }
     let mut text = DecodeReaderBytesBuilder::new().utf8_passthru(true).strip_bom(true).build(input);
-    let mut head = Memory { name: "".into(), content: Vec::new() };
+    let mut head = MemoryImage { name: "".into(), content: Vec::new() };
     text.by_ref().take(HEAD_BYTES).read_to_end(&mut head.content)?;
     // A log that was truncated while it was open starts with zeros.
     let is_binary = head.content.iter().skip_while(|byte| **byte == 0).any(|byte| *byte == 0);
@@ -66,7 +66,7 @@ pub(crate) fn open_text<'a>(input: impl Read + 'a) -> Result<Content<'a>, NotTex
         }
         _ => {
             if !is_binary {
-                return Ok(Content::Text(Box::new(Cursor::new(head.content).chain(text))));
+                return Ok(TextContent::Text(Box::new(Cursor::new(head.content).chain(text))));
             }
             if wal::has_segment_header(&head).unwrap_or(false) {
                 return Err(NotText::Wal);

@@ -23,7 +23,7 @@ pub(crate) trait KeyAt {
 
 /// A set of keys that stores only their locations.
 #[derive(Debug)]
-pub(crate) struct KeySet<S = RandomState> {
+pub(crate) struct KeyLocationSet<S = RandomState> {
     shards: Vec<Shard>,
     location_mask: u64,
     hasher: S,
@@ -37,13 +37,13 @@ struct Shard {
     used: usize,
 }
 
-impl KeySet {
+impl KeyLocationSet {
     /// Creates a set for locations below `limit`. For file offsets, pass the file's length.
     pub(crate) fn new(limit: u64) -> Self {
         Self::with_hasher(limit, RandomState::new())
     }
 
-    /// Like [`KeySet::new`], with room for about `keys` keys.
+    /// Like [`KeyLocationSet::new`], with room for about `keys` keys.
     pub(crate) fn with_capacity(limit: u64, keys: usize) -> Self {
         // A shard grows when it is 80% full, and its share of the keys varies.
         let shard = Shard { slots: vec![0; (keys / SHARDS * 4 / 3).max(8)], used: 0 };
@@ -51,7 +51,7 @@ impl KeySet {
     }
 }
 
-impl<S: BuildHasher> KeySet<S> {
+impl<S: BuildHasher> KeyLocationSet<S> {
     fn with_hasher(limit: u64, hasher: S) -> Self {
         // The low 8 bits of a hash select the shard, so they are the same for all keys in a shard
         // and useless in a tag. The location therefore takes at least those 8 bits of a slot.
@@ -59,7 +59,7 @@ impl<S: BuildHasher> KeySet<S> {
         Self { shards: vec![Shard { slots: vec![0; 8], used: 0 }; SHARDS], location_mask, hasher }
     }
 
-    /// Returns the hash to pass to [`KeySet::insert`].
+    /// Returns the hash to pass to [`KeyLocationSet::insert`].
     #[inline]
     pub(crate) fn hash(&self, key: &[u8]) -> u64 {
         hash(&self.hasher, key)
@@ -105,7 +105,8 @@ impl<S: BuildHasher> KeySet<S> {
         self.upsert(self.hash(key), location, read, |_| true)
     }
 
-    /// Like [`KeySet::replace`], but keeps the old location if `replaces(old location)` is false.
+    /// Like [`KeyLocationSet::replace`], but keeps the old location if `replaces(old location)` is
+    /// false.
     #[inline]
     pub(crate) fn upsert<T, E>(
         &mut self,
@@ -195,7 +196,7 @@ mod tests {
         }
     }
 
-    fn assert_matches_hash_set<S: BuildHasher>(mut set: KeySet<S>, keys: Vec<Vec<u8>>) {
+    fn assert_matches_hash_set<S: BuildHasher>(mut set: KeyLocationSet<S>, keys: Vec<Vec<u8>>) {
         let mut expected = HashSet::new();
         for (location, key) in keys.iter().enumerate() {
             let hash = set.hash(key);
@@ -214,25 +215,25 @@ mod tests {
 
     #[test]
     fn matches_a_hash_set() {
-        assert_matches_hash_set(KeySet::new(6000), keys());
+        assert_matches_hash_set(KeyLocationSet::new(6000), keys());
     }
 
     #[test]
     fn hash_collisions_do_not_change_the_result() {
         let weak = BuildHasherDefault::<WeakHasher>::default();
-        assert_matches_hash_set(KeySet::with_hasher(6000, weak), keys().split_off(4500));
+        assert_matches_hash_set(KeyLocationSet::with_hasher(6000, weak), keys().split_off(4500));
     }
 
     #[test]
     fn short_tags_do_not_change_the_result() {
-        assert_matches_hash_set(KeySet::new(1 << 55), keys());
+        assert_matches_hash_set(KeyLocationSet::new(1 << 55), keys());
     }
 
     #[test]
     fn finds_the_previous_row_despite_growth_and_collisions() {
         // The second limit leaves only two bits for the tag, so most probes collide.
         for limit in [15_000, 1 << 61] {
-            let mut map = KeySet::new(limit);
+            let mut map = KeyLocationSet::new(limit);
             for row in 0..15_000_u64 {
                 let key = row % 5000;
                 let read = |other: u64| Ok::<_, ()>((other % 5000 == key).then_some(other));

@@ -18,6 +18,6 @@ pub use hash::{Bounds, OutOfRange};
 pub(crate) use hash::{Checksum, HashKv};
 pub(crate) use index::KeyIndex;
 pub(crate) use key_range::{End, KeyRange};
-pub(crate) use key_set::{KeyAt, KeySet};
+pub(crate) use key_set::{KeyAt, KeyLocationSet};
 pub use key_value::{KeyValue, NotKeyValue};
 pub use revision::{BadRowKey, Revision, RowKey};

@@ -1,4 +1,4 @@
-//! A hasher for collision tests. It returns only 0 to 6, so every `KeySet` tag is zero.
+//! A hasher for collision tests. It returns only 0 to 6, so every `KeyLocationSet` tag is zero.
 
 use std::hash::Hasher;
 

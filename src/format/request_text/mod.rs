@@ -11,4 +11,4 @@ mod words;
 
 pub(crate) use requests::Describe;
 pub(crate) use wal_entry::EntryText;
-pub(crate) use words::{Keys, Words, escaped};
+pub(crate) use words::{EscapedKeys, RequestWords, escaped};

@@ -1,16 +1,16 @@
 //! Describes the requests that both a client and the WAL can hold.
 
-use super::{Words, txn};
+use super::{RequestWords, txn};
 use crate::pb::etcdserverpb as pb;
 use crate::pb::etcdserverpb::range_request::{SortOrder, SortTarget};
 
 pub(crate) trait Describe {
     /// Adds the fields that may be shown, without the name of the method.
-    fn describe<'a>(&self, words: &'a mut Words) -> &'a mut Words;
+    fn describe<'a>(&self, words: &'a mut RequestWords) -> &'a mut RequestWords;
 }
 
 impl Describe for pb::RangeRequest {
-    fn describe<'a>(&self, words: &'a mut Words) -> &'a mut Words {
+    fn describe<'a>(&self, words: &'a mut RequestWords) -> &'a mut RequestWords {
         words
             .range(&self.key, &self.range_end)
             .number("limit", self.limit)
@@ -33,7 +33,7 @@ impl Describe for pb::RangeRequest {
 }
 
 impl Describe for pb::PutRequest {
-    fn describe<'a>(&self, words: &'a mut Words) -> &'a mut Words {
+    fn describe<'a>(&self, words: &'a mut RequestWords) -> &'a mut RequestWords {
         words
             .key(&self.key)
             .field("value_size", self.value.len())
@@ -45,44 +45,44 @@ impl Describe for pb::PutRequest {
 }
 
 impl Describe for pb::DeleteRangeRequest {
-    fn describe<'a>(&self, words: &'a mut Words) -> &'a mut Words {
+    fn describe<'a>(&self, words: &'a mut RequestWords) -> &'a mut RequestWords {
         words.range(&self.key, &self.range_end).flag("prev_kv", self.prev_kv)
     }
 }
 
 impl Describe for pb::TxnRequest {
-    fn describe<'a>(&self, words: &'a mut Words) -> &'a mut Words {
+    fn describe<'a>(&self, words: &'a mut RequestWords) -> &'a mut RequestWords {
         txn::describe(words, self, None)
     }
 }
 
 impl Describe for pb::CompactionRequest {
-    fn describe<'a>(&self, words: &'a mut Words) -> &'a mut Words {
+    fn describe<'a>(&self, words: &'a mut RequestWords) -> &'a mut RequestWords {
         words.field("revision", self.revision).flag("physical", self.physical)
     }
 }
 
 impl Describe for pb::LeaseGrantRequest {
-    fn describe<'a>(&self, words: &'a mut Words) -> &'a mut Words {
+    fn describe<'a>(&self, words: &'a mut RequestWords) -> &'a mut RequestWords {
         words.lease(self.id).field("ttl", self.ttl)
     }
 }
 
 impl Describe for pb::LeaseRevokeRequest {
-    fn describe<'a>(&self, words: &'a mut Words) -> &'a mut Words {
+    fn describe<'a>(&self, words: &'a mut RequestWords) -> &'a mut RequestWords {
         words.lease(self.id)
     }
 }
 
 impl Describe for pb::AlarmRequest {
-    fn describe<'a>(&self, words: &'a mut Words) -> &'a mut Words {
+    fn describe<'a>(&self, words: &'a mut RequestWords) -> &'a mut RequestWords {
         words.word(self.action().as_str_name());
         words.flag(self.alarm().as_str_name(), self.alarm != 0).member(self.member_id)
     }
 }
 
 impl Describe for pb::AuthRoleGrantPermissionRequest {
-    fn describe<'a>(&self, words: &'a mut Words) -> &'a mut Words {
+    fn describe<'a>(&self, words: &'a mut RequestWords) -> &'a mut RequestWords {
         let grant = self.perm.clone().unwrap_or_default();
         words.name("role", &self.name).word(grant.perm_type().as_str_name());
         words.range(&grant.key, &grant.range_end)
@@ -90,7 +90,7 @@ impl Describe for pb::AuthRoleGrantPermissionRequest {
 }
 
 impl Describe for pb::AuthRoleRevokePermissionRequest {
-    fn describe<'a>(&self, words: &'a mut Words) -> &'a mut Words {
+    fn describe<'a>(&self, words: &'a mut RequestWords) -> &'a mut RequestWords {
         words.name("role", &self.role).range(&self.key, &self.range_end)
     }
 }
@@ -99,7 +99,7 @@ impl Describe for pb::AuthRoleRevokePermissionRequest {
 macro_rules! names {
     ($type:ident: $($label:literal $field:ident),+) => {
         impl Describe for pb::$type {
-            fn describe<'a>(&self, words: &'a mut Words) -> &'a mut Words {
+            fn describe<'a>(&self, words: &'a mut RequestWords) -> &'a mut RequestWords {
                 words$(.name($label, &self.$field))+
             }
         }

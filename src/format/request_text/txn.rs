@@ -1,6 +1,6 @@
 //! Describes a transaction: `if [mod("a") = 3] then [Put "a" value_size=1; Range "b"]`.
 
-use super::{Describe, Words, reply};
+use super::{Describe, RequestWords, reply};
 use crate::base::text::count;
 use crate::pb::etcdserverpb::compare::{CompareResult, CompareTarget, TargetUnion};
 use crate::pb::etcdserverpb::request_op::Request;
@@ -18,10 +18,10 @@ const NESTED_RESPONSE: u32 = 4;
 
 /// Shows the branch that `reply` reports. Without a reply, it shows both.
 pub(crate) fn describe<'a>(
-    words: &'a mut Words,
+    words: &'a mut RequestWords,
     request: &TxnRequest,
     reply: Option<&[u8]>,
-) -> &'a mut Words {
+) -> &'a mut RequestWords {
     list(words, "if", &request.compare, comparison);
     for (name, branch, when) in
         [("then", &request.success, true), ("else", &request.failure, false)]
@@ -36,7 +36,12 @@ pub(crate) fn describe<'a>(
     words
 }
 
-fn list<T>(words: &mut Words, name: &str, items: &[T], mut show: impl FnMut(&mut Words, &T)) {
+fn list<T>(
+    words: &mut RequestWords,
+    name: &str,
+    items: &[T],
+    mut show: impl FnMut(&mut RequestWords, &T),
+) {
     words.word(name).word('[');
     for (index, item) in items.iter().enumerate() {
         if index > 0 {
@@ -52,7 +57,7 @@ fn list<T>(words: &mut Words, name: &str, items: &[T], mut show: impl FnMut(&mut
 }
 
 /// Uses the names of `etcdctl txn`. As in the store, an operand of another target counts as zero.
-fn comparison(words: &mut Words, compare: &Compare) {
+fn comparison(words: &mut RequestWords, compare: &Compare) {
     let target = match compare.target() {
         CompareTarget::Version => "version(",
         CompareTarget::Create => "create(",
@@ -82,7 +87,7 @@ fn comparison(words: &mut Words, compare: &Compare) {
     };
 }
 
-fn operation(words: &mut Words, op: &RequestOp, response: Option<&[u8]>) {
+fn operation(words: &mut RequestWords, op: &RequestOp, response: Option<&[u8]>) {
     match &op.request {
         Some(Request::RequestRange(range)) => {
             range.describe(words.word("Range"));
@@ -113,7 +118,7 @@ mod tests {
         let nest = |txn| RequestOp { request: Some(Request::RequestTxn(txn)) };
         let deep = (0..100).fold(wide.clone(), |txn, _| wide.clone().otherwise(nest(txn)));
         for request in [wide, deep] {
-            let mut words = Words::default();
+            let mut words = RequestWords::default();
             describe(&mut words, &request, None);
             assert!(words.text.len() < MAX_TEXT_BYTES + 200, "{}", words.text);
             assert!(words.text.contains("value_size=1; 94 more]"), "{}", words.text);

@@ -1,9 +1,9 @@
 //! Describes a WAL entry. An operation has the name of the RPC that proposes it, if there is one.
 
-use super::{Describe, Words, escaped};
+use super::{Describe, RequestWords, escaped};
 use crate::base::excerpt::Url;
 use crate::format::schema::LoggedChange;
-use crate::format::wal::{ConfChangeType, Entry, EntryKind, Payload};
+use crate::format::wal::{ConfChangeType, Entry, EntryKind, EntryPayload};
 use crate::pb::etcdserverpb::{InternalRaftRequest, Request};
 use crate::pb::fields::ETCDSERVERPB_INTERNALRAFTREQUEST as REQUEST;
 use crate::pb::wire::Wire;
@@ -75,18 +75,18 @@ impl EntryText {
     }
 
     pub(crate) fn of(entry: &Entry<'_>) -> Self {
-        let mut words = Words { text: String::with_capacity(USUAL_TEXT_BYTES), keys: None };
+        let mut words = RequestWords { text: String::with_capacity(USUAL_TEXT_BYTES), keys: None };
         let mut user = String::new();
-        let operation = match &Payload::decode(entry) {
-            Ok(Payload::V3(request)) => {
+        let operation = match &EntryPayload::decode(entry) {
+            Ok(EntryPayload::V3(request)) => {
                 if let Some(header) = &request.header {
                     user = escaped(header.username.as_bytes());
                 }
                 client_request(&mut words, request).or_else(|| server_request(&mut words, request))
             }
-            Ok(Payload::V2(request)) => Some(v2_request(&mut words, request)),
-            Ok(Payload::ConfChange) => membership_change(&mut words, entry),
-            Ok(Payload::Empty) => Some("Empty"),
+            Ok(EntryPayload::V2(request)) => Some(v2_request(&mut words, request)),
+            Ok(EntryPayload::ConfChange) => membership_change(&mut words, entry),
+            Ok(EntryPayload::Empty) => Some("Empty"),
             Err(_) => None,
         };
         if operation.is_none() {
@@ -98,7 +98,7 @@ impl EntryText {
     }
 }
 
-fn client_request(words: &mut Words, request: &InternalRaftRequest) -> Option<&'static str> {
+fn client_request(words: &mut RequestWords, request: &InternalRaftRequest) -> Option<&'static str> {
     use InternalRaftRequest as Logged;
     let (operation, request): (_, &dyn Describe) = match request {
         Logged { put: Some(it), .. } => ("Put", it),
@@ -132,7 +132,7 @@ fn client_request(words: &mut Words, request: &InternalRaftRequest) -> Option<&'
 }
 
 /// Describes a request that a server builds itself.
-fn server_request(words: &mut Words, request: &InternalRaftRequest) -> Option<&'static str> {
+fn server_request(words: &mut RequestWords, request: &InternalRaftRequest) -> Option<&'static str> {
     Some(if let Some(login) = &request.authenticate {
         // A login is logged only after its password was checked, so the name is that of a user.
         words.name("user", &login.name);
@@ -161,7 +161,7 @@ fn server_request(words: &mut Words, request: &InternalRaftRequest) -> Option<&'
 }
 
 /// The value stays hidden here too, because the v2 store holds the password hashes of v2 users.
-fn v2_request(words: &mut Words, request: &Request) -> &'static str {
+fn v2_request(words: &mut RequestWords, request: &Request) -> &'static str {
     words.word(escaped(request.method().as_bytes()));
     if !request.path().is_empty() {
         words.key(request.path().as_bytes());
@@ -173,7 +173,7 @@ fn v2_request(words: &mut Words, request: &Request) -> &'static str {
     "V2"
 }
 
-fn membership_change(words: &mut Words, entry: &Entry<'_>) -> Option<&'static str> {
+fn membership_change(words: &mut RequestWords, entry: &Entry<'_>) -> Option<&'static str> {
     let LoggedChange { kind, node, context, .. } = LoggedChange::decode(entry)?;
     let operation = match kind {
         ConfChangeType::AddNode if context.is_promote => "MemberPromote",
@@ -187,7 +187,7 @@ fn membership_change(words: &mut Words, entry: &Entry<'_>) -> Option<&'static st
     Some(operation)
 }
 
-fn name_and_urls(words: &mut Words, name: &str, label: &str, urls: &[String]) {
+fn name_and_urls(words: &mut RequestWords, name: &str, label: &str, urls: &[String]) {
     if !name.is_empty() {
         words.name("name", name);
     }

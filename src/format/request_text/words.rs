@@ -22,7 +22,7 @@ pub(crate) fn escaped(bytes: &[u8]) -> String {
 
 /// The escaped `key` and `range_end` of a request.
 #[derive(Debug)]
-pub(crate) struct Keys {
+pub(crate) struct EscapedKeys {
     pub(crate) key: String,
     /// Empty for a single key.
     pub(crate) range_end: String,
@@ -30,13 +30,13 @@ pub(crate) struct Keys {
 
 /// Words that are separated by spaces. A field is left out if it has its default value.
 #[derive(Debug, Default)]
-pub(crate) struct Words {
+pub(crate) struct RequestWords {
     pub(crate) text: String,
     /// The last range that was added.
-    pub(crate) keys: Option<Keys>,
+    pub(crate) keys: Option<EscapedKeys>,
 }
 
-impl Words {
+impl RequestWords {
     pub(crate) fn word(&mut self, word: impl Display) -> &mut Self {
         if !self.text.is_empty() && !self.text.ends_with(['[', '(']) {
             self.text.push(' ');
@@ -66,7 +66,7 @@ impl Words {
             }
             End::Before(_) => self.word(format_args!("from \"{key}\" to \"{end}\"")),
         };
-        self.keys = Some(Keys { key, range_end: end });
+        self.keys = Some(EscapedKeys { key, range_end: end });
         self
     }
 
@@ -112,7 +112,7 @@ mod tests {
             (b"\x1b[2J\n\"\xff", b"", r#""\x1b[2J\n\"\xff""#),
             ("é\u{202e}".as_bytes(), b"", r#""é\u202e""#),
         ] {
-            assert_eq!(Words::default().range(key, range_end).text, text);
+            assert_eq!(RequestWords::default().range(key, range_end).text, text);
         }
     }
 

@@ -22,7 +22,7 @@ use super::store::{Member, NO_EXPIRY, Store};
 
 /// The cluster membership to store in a `.snap` file.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Membership<'a> {
+pub struct V2Membership<'a> {
     /// The members, sorted by ID.
     pub members: &'a [Member],
     /// The IDs of removed members.
@@ -31,7 +31,7 @@ pub struct Membership<'a> {
     pub version: Option<&'a str>,
 }
 
-impl<'a> From<&'a Store> for Membership<'a> {
+impl<'a> From<&'a Store> for V2Membership<'a> {
     fn from(store: &'a Store) -> Self {
         let version = store.version.as_deref();
         Self { members: &store.members, removed: &store.removed, version }
@@ -96,7 +96,7 @@ fn member_path(id: u64) -> String {
     format!("/0/members/{id:x}")
 }
 
-impl Membership<'_> {
+impl V2Membership<'_> {
     /// Returns the writes that build this membership, in order.
     fn changes(&self) -> Vec<Change> {
         let mut changes = Vec::new();
@@ -204,7 +204,7 @@ impl Node {
 }
 
 /// Builds the same store as etcd does for a new snapshot or during `snapshot restore`.
-pub fn generate(membership: &Membership<'_>, release: Release) -> Vec<u8> {
+pub fn generate(membership: &V2Membership<'_>, release: Release) -> Vec<u8> {
     let changes = membership.changes();
     let mut root = Node::directory(0);
     root.children = Some(vec![("0".into(), Node::directory(0)), ("1".into(), Node::directory(0))]);
@@ -326,7 +326,7 @@ fn parse_node(json: &str) -> Result<Node, serde_json::Error> {
 pub fn update_membership(
     file: &Path,
     json: &[u8],
-    membership: &Membership<'_>,
+    membership: &V2Membership<'_>,
 ) -> Result<Vec<u8>, Corrupt> {
     let old = Store::decode(file, 0, json)?;
     let now = Store {
@@ -367,7 +367,7 @@ pub fn update_membership(
 
 impl Node {
     /// Updates the `/0` directory to match `membership`. Each change increments `index`.
-    fn apply_membership(&mut self, membership: &Membership<'_>, index: &mut u64) {
+    fn apply_membership(&mut self, membership: &V2Membership<'_>, index: &mut u64) {
         if let Some(members) = self.child("members") {
             let stays = |name: &str| {
                 let id = u64::from_str_radix(name, 16);

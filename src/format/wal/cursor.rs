@@ -22,7 +22,9 @@ use std::ops::Range;
 use crate::base::disk;
 use crate::pb::wire::{Bad, What};
 
-use super::frame::{Frame, LENGTH_FIELD_BYTES, Record, RecordKind, decode_unframed, plausible};
+use super::frame::{
+    FrameLength, LENGTH_FIELD_BYTES, Record, RecordKind, decode_unframed, plausible,
+};
 use super::segment::{Segment, Wal};
 use crate::base::disk::{first_not_zero, is_zero};
 
@@ -240,7 +242,7 @@ pub struct Cursor<'a> {
     look_ahead: bool,
     hidden: bool,
     /// A frame whose checksum mismatch was just reported. Its record is the next event.
-    pending: Option<(Frame, Decoded)>,
+    pending: Option<(FrameLength, Decoded)>,
 }
 
 impl<'a> Cursor<'a> {
@@ -297,7 +299,7 @@ impl<'a> Cursor<'a> {
 
     /// Like [`Cursor::next`], but also returns the length field if its frame is inside the file.
     #[inline]
-    pub(crate) fn next_with_frame(&mut self) -> Option<(Option<Frame>, Event<'_>)> {
+    pub(crate) fn next_with_frame(&mut self) -> Option<(Option<FrameLength>, Event<'_>)> {
         if let Some((frame, record)) = self.pending.take() {
             return Some((Some(frame), Ok(self.emit(frame, record, false))));
         }
@@ -323,7 +325,7 @@ impl<'a> Cursor<'a> {
 
     /// Decodes the next length field, and checks that the frame fits in the file. Returns `None` at
     /// the end of the segment.
-    fn frame(&mut self, segment: &'a Segment) -> Result<Option<Frame>, Break> {
+    fn frame(&mut self, segment: &'a Segment) -> Result<Option<FrameLength>, Break> {
         let at = self.at;
         let file_length = segment.image().len();
         let left = file_length.saturating_sub(at.offset);
@@ -338,7 +340,7 @@ impl<'a> Cursor<'a> {
             Ok(bytes) => u64_le(bytes),
             Err(error) => return Err(self.disk(error)),
         };
-        let Some(frame) = Frame::decode(field) else {
+        let Some(frame) = FrameLength::decode(field) else {
             return self.zero_length(segment).map(|()| None);
         };
         if frame.length() > left {
@@ -482,7 +484,11 @@ impl<'a> Cursor<'a> {
 
     /// Verifies the record's checksum and advances the running value. Returns the record, and whether
     /// the checksum could be compared. The frame must be inside the file.
-    fn checksum(&mut self, segment: &'a Segment, frame: Frame) -> Result<(Decoded, bool), Break> {
+    fn checksum(
+        &mut self,
+        segment: &'a Segment,
+        frame: FrameLength,
+    ) -> Result<(Decoded, bool), Break> {
         let at = self.at;
         let is_last = self.is_last();
         let body = match self.window.get(
@@ -565,7 +571,7 @@ impl<'a> Cursor<'a> {
     #[inline]
     fn emit(
         &mut self,
-        frame: Frame,
+        frame: FrameLength,
         Decoded { kind, crc, data }: Decoded,
         checked: bool,
     ) -> Located<'_> {

@@ -41,7 +41,7 @@ pub enum EncodeError {
 
 /// Frames to be written together, and whether a sync or a rotation follows them.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
-pub(crate) struct Batch {
+pub(crate) struct FrameBatch {
     pub(super) bytes: Vec<u8>,
     /// Whether the batch must be durable before it is acknowledged.
     pub(super) sync: bool,
@@ -55,7 +55,7 @@ pub(super) struct Rotation {
     pub(super) header: Vec<u8>,
 }
 
-impl Batch {
+impl FrameBatch {
     pub(crate) fn new() -> Self {
         Self::default()
     }
@@ -152,7 +152,7 @@ impl Encoder {
     /// gap.
     pub(crate) fn encode<'a>(
         &mut self,
-        batch: &mut Batch,
+        batch: &mut FrameBatch,
         entries: impl IntoIterator<Item = Entry<'a>> + Clone,
         state: Option<HardState>,
     ) -> Result<(), EncodeError> {
@@ -197,7 +197,7 @@ impl Encoder {
     /// Replaces the content of `batch` with a snapshot record. This never rotates the segment.
     pub(crate) fn encode_snapshot(
         &mut self,
-        batch: &mut Batch,
+        batch: &mut FrameBatch,
         snapshot: &SnapshotRecord,
     ) -> Result<(), EncodeError> {
         let needs_conf_state = self.release >= Release::V3_5 && snapshot.index > 0;

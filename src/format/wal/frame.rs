@@ -22,12 +22,12 @@ pub(super) const LENGTH_FIELD_BYTES: u64 = 8;
 
 /// A decoded length field.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) struct Frame {
+pub(crate) struct FrameLength {
     pub(crate) record: u64,
     pub(crate) padding: u64,
 }
 
-impl Frame {
+impl FrameLength {
     /// Decodes a length field. Returns `None` for zero, which ends the segment.
     pub(super) fn decode(field: u64) -> Option<Self> {
         if field == 0 {
@@ -141,7 +141,7 @@ pub(super) fn encode(out: &mut Vec<u8>, kind: RecordKind, crc: u32, data: Option
     let length = data.map(|(head, rest)| (head.len() + rest.len()) as u64);
     let field = |value: u64| 1 + varint_length(value) as u64;
     let data_field = length.map_or(0, |length| field(length) + length);
-    let frame = Frame::for_record(field(kind) + field(crc.into()) + data_field);
+    let frame = FrameLength::for_record(field(kind) + field(crc.into()) + data_field);
     out.extend_from_slice(&frame.encode().to_le_bytes());
     write::number(out, 1, kind);
     write::number(out, 2, crc.into());
@@ -176,10 +176,10 @@ pub(super) fn decode_unframed(bytes: &[u8]) -> Option<(Record<'_>, u64)> {
 ///
 /// The length field, padding and record must agree, and the type must be known. This reads only the
 /// start of the record, so it is cheap enough to try at every offset.
-pub(super) fn plausible(head: &[u8], left: u64) -> Option<(Frame, RecordKind)> {
+pub(super) fn plausible(head: &[u8], left: u64) -> Option<(FrameLength, RecordKind)> {
     let (field, record) = head.split_first_chunk::<8>()?;
     let field = u64::from_le_bytes(*field);
-    let frame = Frame::decode(field)?;
+    let frame = FrameLength::decode(field)?;
     if !frame.is_canonical(field) || frame.length() > left {
         return None;
     }
@@ -214,13 +214,14 @@ mod tests {
 
     #[test]
     fn length_field_decodes_to_length_and_padding() {
-        let frame = Frame::decode(u64::from_le_bytes([0x1f, 0, 0, 0, 0, 0, 0, 0x81])).unwrap();
+        let frame =
+            FrameLength::decode(u64::from_le_bytes([0x1f, 0, 0, 0, 0, 0, 0, 0x81])).unwrap();
         assert_eq!((frame.record, frame.padding, frame.length()), (31, 1, 40));
-        assert_eq!(Frame::decode(0), None);
+        assert_eq!(FrameLength::decode(0), None);
         // If bit 63 is clear, the padding bits are ignored.
-        let old = Frame::decode(31 | 5 << 56).unwrap();
+        let old = FrameLength::decode(31 | 5 << 56).unwrap();
         assert_eq!((old.record, old.padding), (31, 0));
-        let huge = Frame::decode(u64::MAX).unwrap();
+        let huge = FrameLength::decode(u64::MAX).unwrap();
         assert_eq!((huge.record, huge.padding), ((1 << 56) - 1, 7));
     }
 
@@ -256,7 +257,7 @@ mod tests {
     fn only_frames_that_etcd_could_write_are_plausible() {
         let mut bytes = vec![4, 0, 0, 0, 0, 0, 0, 0x84, 8, 4, 0x10, 0, 0, 0, 0, 0];
         let found = plausible(&bytes, 16).unwrap();
-        assert_eq!(found, (Frame { record: 4, padding: 4 }, RecordKind::Crc));
+        assert_eq!(found, (FrameLength { record: 4, padding: 4 }, RecordKind::Crc));
         assert!(plausible(&bytes, 15).is_none());
         bytes[9] = 6;
         assert!(plausible(&bytes, 16).is_none());

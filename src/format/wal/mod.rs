@@ -66,7 +66,7 @@ pub(crate) mod writer;
 pub(crate) use check::check_and_visit;
 pub use check::{Change, Fault, Finding, Report, Severity, UnsupportedRequest, check};
 pub use cursor::{Break, BreakKind, Cursor, Event, Located, Position};
-pub(crate) use frame::Frame;
+pub(crate) use frame::FrameLength;
 pub use frame::{Record, RecordKind};
 pub use log::{
     Live, ReadAllError, Start, Summary, describe, first_metadata, read_across, read_all,
@@ -77,7 +77,7 @@ pub use open::{OpenError, open_all_read_only, open_read_only_from, open_read_onl
 pub use payload::{
     ConfChange, ConfChangeType, Entry, EntryKind, Metadata, SnapshotRecord, hard_state,
 };
-pub(crate) use request::{Payload, PayloadError};
+pub(crate) use request::{EntryPayload, PayloadError};
 pub use segment::{
     Access, Error, Listing, Segment, SegmentName, Wal, has_segment_header, is_named_segment,
 };
@@ -85,8 +85,8 @@ pub(crate) use segment::{SEGMENT_BYTES, has_segment_extension, has_segments};
 pub(crate) use tail::corrupt_tail;
 
 pub(crate) use self::{
-    encode::{Batch, Encoder},
-    open::{Opened, open},
+    encode::{Encoder, FrameBatch},
+    open::{OpenedWal, open},
     prepare::Preallocation,
     writer::{Appender, Options, WriteError, Writer, create},
 };

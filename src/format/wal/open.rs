@@ -44,7 +44,7 @@ pub enum OpenError {
 
 /// A log that was opened for writing.
 #[derive(Debug)]
-pub struct Opened {
+pub struct OpenedWal {
     pub writer: Writer,
     /// The result of reading the log from the starting snapshot.
     pub summary: Summary,
@@ -142,7 +142,7 @@ pub fn open(
     start: Start,
     least: u64,
     options: &Options,
-) -> Result<Opened, OpenError> {
+) -> Result<OpenedWal, OpenError> {
     let listing = listing(&**storage, folder)?;
     let part = listing.select(start.index)?;
     let mut files = OpenSegments::new();
@@ -230,7 +230,7 @@ pub fn open(
 
     let wal = images(&files)?;
     let appender = Appender::new(storage.clone(), folder, files, end, options)?;
-    Ok(Opened { writer: Writer::new(encoder, appender), summary, wal, repaired })
+    Ok(OpenedWal { writer: Writer::new(encoder, appender), summary, wal, repaired })
 }
 
 fn unreadable(wal: &Wal, at: Position, problem: String) -> OpenError {

@@ -10,7 +10,7 @@
 //!  RequestOp             1 range      2 put
 //!  RangeRequest          1 key
 //! ```
-//! A request with any other field is left to [`Payload`](super::Payload).
+//! A request with any other field is left to [`EntryPayload`](super::EntryPayload).
 
 use super::{Entry, EntryKind};
 use crate::pb::etcdserverpb::compare::CompareTarget;

@@ -13,7 +13,7 @@ use crate::pb::etcdserverpb::{InternalRaftRequest, Request};
 use crate::pb::nested::Deep;
 
 #[expect(clippy::large_enum_variant, reason = "nearly every entry is V3, and none is stored")]
-pub(crate) enum Payload {
+pub(crate) enum EntryPayload {
     /// The entry that starts a leader's term.
     Empty,
     /// A membership change, which [`crate::format::wal::ConfChange::decode`] reads.
@@ -32,14 +32,14 @@ pub(crate) enum PayloadError {
 impl Entry<'_> {
     /// Decodes the v3 request in the entry, if it has a valid one.
     pub(crate) fn request(&self) -> Option<InternalRaftRequest> {
-        match Payload::decode(self) {
-            Ok(Payload::V3(request)) => Some(request),
+        match EntryPayload::decode(self) {
+            Ok(EntryPayload::V3(request)) => Some(request),
             _ => None,
         }
     }
 }
 
-impl Payload {
+impl EntryPayload {
     pub(crate) fn decode(entry: &Entry<'_>) -> Result<Self, PayloadError> {
         match entry.kind {
             EntryKind::Normal if entry.data().is_empty() => return Ok(Self::Empty),

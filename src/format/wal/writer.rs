@@ -26,7 +26,7 @@ use crate::base::disk::{self, Handle, Lock, Open, Storage, parent_of, with_suffi
 use crate::pb::raftpb::HardState;
 use crate::pb::write::Release;
 
-use super::encode::{Batch, EncodeError, Encoder, Rotation};
+use super::encode::{EncodeError, Encoder, FrameBatch, Rotation};
 use super::payload::{Entry, Metadata, SnapshotRecord};
 use super::prepare::{Preallocation, Preparer};
 use super::segment::{SEGMENT_BYTES, SegmentName};
@@ -130,9 +130,9 @@ impl Appender {
 
     /// Writes a batch. Batches must be passed in the order in which they were encoded.
     ///
-    /// If the batch [needs a sync](Batch::must_sync), it and all earlier batches are durable when
+    /// If the batch [needs a sync](FrameBatch::must_sync), it and all earlier batches are durable when
     /// this returns.
-    pub(crate) fn append(&mut self, batch: &Batch) -> Result<(), WriteError> {
+    pub(crate) fn append(&mut self, batch: &FrameBatch) -> Result<(), WriteError> {
         self.attempt(|log| {
             if !batch.must_sync() && log.buffered.len() + batch.bytes.len() <= MAX_BUFFERED_BYTES {
                 log.buffered.extend_from_slice(&batch.bytes);
@@ -239,12 +239,12 @@ impl Appender {
 pub struct Writer {
     encoder: Encoder,
     appender: Appender,
-    batch: Batch,
+    batch: FrameBatch,
 }
 
 impl Writer {
     pub(super) fn new(encoder: Encoder, appender: Appender) -> Self {
-        Self { encoder, appender, batch: Batch::new() }
+        Self { encoder, appender, batch: FrameBatch::new() }
     }
 
     /// Splits the writer into its encoder and its appender.
@@ -324,7 +324,7 @@ pub fn create(
 
     let mut encoder = Encoder::new(options.release, options.segment_bytes, metadata.encode());
     let mut bytes = Vec::new();
-    let mut snapshot_batch = Batch::new();
+    let mut snapshot_batch = FrameBatch::new();
     encoder.encode_header(&mut bytes);
     encoder.encode_snapshot(&mut snapshot_batch, &SnapshotRecord::default())?;
     bytes.extend_from_slice(snapshot_batch.bytes());

@@ -4,15 +4,15 @@ use std::path::Path;
 use std::sync::{Arc, OnceLock};
 
 use super::select::scan_live;
-use super::{FileSource, RowId, Rows};
+use super::{FileSource, RowId, StoredRevisions};
 use crate::inspect::{HistoryError, reader_locks};
-use crate::keys::analysis::browse::{Listing, Page, Store, Update};
-use crate::keys::analysis::{KeyList, NO_PROGRESS, Selector, Source, SourceError};
+use crate::keys::analysis::browse::{BrowseStore, ChildrenPage, ChildrenRequest, Update};
+use crate::keys::analysis::{KeyList, KeySelector, KeySource, NO_PROGRESS, SourceError};
 use crate::pb::mvccpb::KeyValue;
 
 pub(crate) struct FileStore<'a> {
-    rows: &'a Rows<'a>,
-    selector: Selector,
+    rows: &'a StoredRevisions<'a>,
+    selector: KeySelector,
     /// The file's path and the name that errors show for it. They differ for an unpacked archive.
     names: [String; 2],
     /// The live keys, newest first. Each lookup scans the list, because sorting it by key would
@@ -21,7 +21,12 @@ pub(crate) struct FileStore<'a> {
 }
 
 impl<'a> FileStore<'a> {
-    pub(crate) fn new(rows: &'a Rows<'a>, selector: Selector, path: &Path, name: &Path) -> Self {
+    pub(crate) fn new(
+        rows: &'a StoredRevisions<'a>,
+        selector: KeySelector,
+        path: &Path,
+        name: &Path,
+    ) -> Self {
         let names = [path, name].map(|path| path.display().to_string());
         Self { rows, selector, names, keys: OnceLock::new() }
     }
@@ -40,15 +45,15 @@ impl<'a> FileStore<'a> {
     }
 }
 
-impl Store for FileStore<'_> {
-    fn selector(&self) -> &Selector {
+impl BrowseStore for FileStore<'_> {
+    fn selector(&self) -> &KeySelector {
         &self.selector
     }
 
-    fn list(&self, listing: &Listing) -> Result<Page, SourceError> {
+    fn list(&self, listing: &ChildrenRequest) -> Result<ChildrenPage, SourceError> {
         // List the oldest key first, because keys are usually written in key order, and
-        // `Page::select` is fastest on sorted input.
-        Ok(Page::select(listing, self.keys()?.iter().rev().map(|(key, _)| key)))
+        // `ChildrenPage::select` is fastest on sorted input.
+        Ok(ChildrenPage::select(listing, self.keys()?.iter().rev().map(|(key, _)| key)))
     }
 
     fn get(&self, key: &[u8]) -> Result<Option<KeyValue>, SourceError> {
@@ -56,7 +61,7 @@ impl Store for FileStore<'_> {
         Ok(found.map(|(_, id)| self.rows.pair(*id)).transpose()?)
     }
 
-    fn source(&self) -> Result<Box<dyn Source + '_>, SourceError> {
+    fn source(&self) -> Result<Box<dyn KeySource + '_>, SourceError> {
         Ok(Box::new(FileSource::new(self.rows, 0)?))
     }
 

@@ -7,7 +7,7 @@ use serde::Serialize;
 
 use crate::format::data_dir::{self, DataDir, Kind};
 use crate::format::wal;
-use crate::inspect::logs::{Content, Fault, Log, Severity, Source, Verdict};
+use crate::inspect::logs::{Content, Fault, Log, Severity, WalLocation, WalVerdict};
 use crate::keys::analysis::{Churn, ChurnCounter, OnProgress};
 use crate::pb::etcdserverpb::{InternalRaftRequest, RequestOp, TxnRequest, request_op::Request};
 
@@ -41,7 +41,7 @@ pub(crate) fn open_wal(path: &Path, no_mmap: bool) -> Result<Log, OpenWalError> 
     let directory = DataDir::open(path).ok();
     let wal = directory.as_ref().map_or(path, DataDir::wal);
     let snap = directory.as_ref().map(DataDir::snap);
-    Ok(Source { wal, is_segment, snap: snap.as_deref(), no_mmap }.open_all()?)
+    Ok(WalLocation { wal, is_segment, snap: snap.as_deref(), no_mmap }.open_all()?)
 }
 
 /// Counts the writes in every intact entry, except entries that a later leader replaced.
@@ -50,7 +50,7 @@ pub(crate) fn churn(
     mut counter: ChurnCounter<'_>,
     progress: OnProgress<'_>,
 ) -> WalChurn {
-    let Verdict { report: survey, end, last_file } = log.verdict();
+    let WalVerdict { report: survey, end, last_file } = log.verdict();
     let mut first_index = None;
     let mut last_index = 0;
     let mut entries = 0;

@@ -7,7 +7,7 @@
 use crate::format::bolt::{self, Tx};
 use crate::format::mvcc::Revision;
 use crate::format::schema::Bucket;
-use crate::inspect::keyspace::history::Row;
+use crate::inspect::keyspace::history::RevisionRow;
 
 /// The size of a page header, and of an element header.
 const HEADER: u64 = 16;
@@ -70,7 +70,7 @@ impl Packer {
 }
 
 /// Returns the stored size of a row: its revision and its encoded `KeyValue`.
-pub(super) fn stored_size(row: &Row<'_>) -> u64 {
+pub(super) fn stored_size(row: &RevisionRow<'_>) -> u64 {
     let tombstone_mark = if row.bucket_key.tombstone { 1 } else { 0 };
     (Revision::LENGTH + tombstone_mark + row.kv.encoded_len()) as u64
 }

@@ -7,15 +7,15 @@ use std::thread;
 use super::divergence::{Divergence, divergence};
 use super::key_table::KeyTable;
 use super::rows::is_put;
-use super::{RowId, Rows};
+use super::{RowId, StoredRevisions};
 use crate::inspect::HistoryError;
-use crate::inspect::keyspace::history::Row;
-use crate::keys::analysis::{DiffTotals, KeyList, OnProgress, Selector, is_unchanged};
+use crate::inspect::keyspace::history::RevisionRow;
+use crate::keys::analysis::{DiffTotals, KeyList, KeySelector, OnProgress, is_unchanged};
 
 /// A database and a revision that it retains.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct Side<'r> {
-    pub(crate) rows: &'r Rows<'r>,
+    pub(crate) rows: &'r StoredRevisions<'r>,
     pub(crate) revision: i64,
 }
 
@@ -38,7 +38,7 @@ pub(crate) struct Diff {
 /// Finds the keys whose value or lease differs. `strict` also compares revisions and versions.
 pub(crate) fn diff(
     [a, b]: [Side<'_>; 2],
-    selector: &Selector,
+    selector: &KeySelector,
     strict: bool,
     list: bool,
     progress: OnProgress<'_>,
@@ -67,12 +67,12 @@ pub(crate) fn diff(
 /// Visits each key that differs, in no particular order.
 pub(super) fn scan_changes(
     [a, b]: [Side<'_>; 2],
-    selector: &Selector,
+    selector: &KeySelector,
     strict: bool,
     progress: OnProgress<'_>,
     mut visit: impl FnMut(&[u8], Change) -> Result<(), HistoryError>,
 ) -> Result<(), HistoryError> {
-    let selected = |row: &Row<'_>, side: Side<'_>| {
+    let selected = |row: &RevisionRow<'_>, side: Side<'_>| {
         row.bucket_key.revision.main <= side.revision && selector.contains(row.kv.key)
     };
     let mut in_a = KeyTable::<Presence>::new(a.rows);

@@ -14,11 +14,11 @@ use std::ops::RangeInclusive;
 use serde::Serialize;
 
 use super::diff::scan_changes;
-use super::{Change, Rows, Side};
+use super::{Change, Side, StoredRevisions};
 use crate::format::bolt::Page;
 use crate::inspect::HistoryError;
-use crate::inspect::keyspace::history::Row;
-use crate::keys::analysis::{Selector, json};
+use crate::inspect::keyspace::history::RevisionRow;
+use crate::keys::analysis::{KeySelector, json};
 
 #[derive(Debug, PartialEq, Eq, Serialize)]
 #[serde(tag = "status", rename_all = "snake_case")]
@@ -41,7 +41,7 @@ type Difference = Option<(i64, Vec<u8>)>;
 
 pub(crate) fn divergence(
     sides: [Side<'_>; 2],
-    selector: &Selector,
+    selector: &KeySelector,
 ) -> Result<Divergence, HistoryError> {
     let [a, b] = sides;
     let compacted = a.rows.compact_revision().max(b.rows.compact_revision());
@@ -65,11 +65,11 @@ pub(crate) fn divergence(
 
 fn first_unequal_row(
     [a, b]: &mut [Cursor<'_>; 2],
-    selector: &Selector,
+    selector: &KeySelector,
     revisions: RangeInclusive<i64>,
 ) -> Result<Difference, HistoryError> {
-    let in_range = |row: &Row<'_>| row.bucket_key.revision.main <= *revisions.end();
-    let skipped = |row: &Row<'_>| {
+    let in_range = |row: &RevisionRow<'_>| row.bucket_key.revision.main <= *revisions.end();
+    let skipped = |row: &RevisionRow<'_>| {
         let key = row.kv.key;
         row.bucket_key.revision.main < *revisions.start()
             || key.is_empty()
@@ -96,7 +96,7 @@ fn first_unequal_row(
 /// Compares the keys at `revision`, and returns the earliest revision known to differ.
 fn first_unequal_key(
     sides: [Side<'_>; 2],
-    selector: &Selector,
+    selector: &KeySelector,
     revision: i64,
 ) -> Result<Difference, HistoryError> {
     let sides = sides.map(|side| Side { revision, ..side });
@@ -119,7 +119,7 @@ fn first_unequal_key(
 
 /// Reads rows oldest first.
 struct Cursor<'r> {
-    rows: &'r Rows<'r>,
+    rows: &'r StoredRevisions<'r>,
     next_part: usize,
     /// The unread leaves of part `next_part - 1`, newest first. The cursor is on the last one.
     pages: Vec<Page<'r>>,
@@ -127,11 +127,11 @@ struct Cursor<'r> {
 }
 
 impl<'r> Cursor<'r> {
-    fn new(rows: &'r Rows<'r>) -> Self {
+    fn new(rows: &'r StoredRevisions<'r>) -> Self {
         Self { rows, next_part: 0, pages: Vec::new(), element: 0 }
     }
 
-    fn peek(&mut self) -> Result<Option<Row<'_>>, HistoryError> {
+    fn peek(&mut self) -> Result<Option<RevisionRow<'_>>, HistoryError> {
         let history = &self.rows.history;
         while self.pages.last().is_none_or(|page| self.element >= page.count()) {
             self.element = 0;

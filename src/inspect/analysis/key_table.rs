@@ -1,20 +1,20 @@
 //! A hash table that holds state for each key of a database without copying the keys.
 
-use super::{RowId, Rows};
+use super::{RowId, StoredRevisions};
 use crate::inspect::HistoryError;
-use crate::inspect::keyspace::history::Row;
+use crate::inspect::keyspace::history::RevisionRow;
 use crate::keys::analysis::{HashIndex, OnProgress};
 
 /// Maps each key to a `V`. The table stores row IDs and reads the keys from the file, so its memory
 /// use does not depend on key length.
 pub(super) struct KeyTable<'r, V> {
-    rows: &'r Rows<'r>,
+    rows: &'r StoredRevisions<'r>,
     index: HashIndex,
     entries: Vec<(RowId, V)>,
 }
 
 impl<'r, V: Default> KeyTable<'r, V> {
-    pub(super) fn new(rows: &'r Rows<'r>) -> Self {
+    pub(super) fn new(rows: &'r StoredRevisions<'r>) -> Self {
         Self { rows, index: HashIndex::default(), entries: Vec::new() }
     }
 
@@ -24,10 +24,10 @@ impl<'r, V: Default> KeyTable<'r, V> {
     /// The hash slots for a page's rows are prefetched together to hide cache misses.
     pub(super) fn scan(
         &mut self,
-        rows: &Rows<'_>,
-        wanted: impl Fn(&Row<'_>) -> bool,
+        rows: &StoredRevisions<'_>,
+        wanted: impl Fn(&RevisionRow<'_>) -> bool,
         progress: OnProgress<'_>,
-        mut visit: impl FnMut(&mut Self, &Row<'_>, u32) -> Result<(), HistoryError>,
+        mut visit: impl FnMut(&mut Self, &RevisionRow<'_>, u32) -> Result<(), HistoryError>,
     ) -> Result<(), HistoryError> {
         let mut hashes = Vec::new();
         rows.scan_pages(progress, |page| {
@@ -39,14 +39,14 @@ impl<'r, V: Default> KeyTable<'r, V> {
     }
 
     /// Returns the `V` for a row's key, and whether this call added the key to the table.
-    pub(super) fn entry(&mut self, row: &Row<'_>) -> Result<(&mut V, bool), HistoryError> {
+    pub(super) fn entry(&mut self, row: &RevisionRow<'_>) -> Result<(&mut V, bool), HistoryError> {
         self.hashed_entry(row, self.index.hash(row.kv.key))
     }
 
     /// Like `entry`, with the hash from this table's `scan`.
     pub(super) fn hashed_entry(
         &mut self,
-        row: &Row<'_>,
+        row: &RevisionRow<'_>,
         hash: u32,
     ) -> Result<(&mut V, bool), HistoryError> {
         let found = self.find(hash, row.kv.key)?;

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use super::Rows;
+use super::StoredRevisions;
 use super::key_table::KeyTable;
 use super::rows::is_put;
 use crate::format::schema::{Bucket, Row};
@@ -18,7 +18,7 @@ pub(crate) struct StoredLease {
 
 /// Returns the leases by ID. `with_keys` reads every row, because a lease does not list its keys.
 pub(crate) fn leases(
-    rows: &Rows<'_>,
+    rows: &StoredRevisions<'_>,
     with_keys: bool,
     progress: OnProgress<'_>,
 ) -> Result<BTreeMap<i64, StoredLease>, HistoryError> {

@@ -3,15 +3,15 @@
 use std::cell::Cell;
 use std::collections::HashMap;
 
-use super::{RowId, Rows};
-use crate::keys::analysis::{KeyHistory, OnProgress, Recent, Selector, SourceError};
+use super::{RowId, StoredRevisions};
+use crate::keys::analysis::{KeyHistory, KeySelector, OnProgress, Recent, SourceError};
 use crate::pb::mvccpb::Event;
 
-impl Rows<'_> {
+impl StoredRevisions<'_> {
     /// Returns the latest changes of the selected keys, oldest first.
     pub(crate) fn recent(
         &self,
-        selector: &Selector,
+        selector: &KeySelector,
         recent: Recent,
         progress: OnProgress<'_>,
     ) -> Result<KeyHistory<'_>, SourceError> {

@@ -1,10 +1,11 @@
 //! Collects the data for the HTML report. The result contains no values of user keys.
 
-use super::{Rows, Top, top};
+use super::{StoredRevisions, Top, top};
 use crate::format::schema::{Bucket, Member, Row, Version};
 use crate::inspect::HistoryError;
 use crate::keys::analysis::{
-    Group, Grouping, KeyMap, OnProgress, Query, Ranking, Selector, TreeNode, Usage, prefix_tree,
+    Grouping, KeyGroup, KeyMap, KeySelector, OnProgress, Ranking, TreeNode, UsageQuery,
+    UsageTotals, prefix_tree,
 };
 use crate::keys::kubernetes::ObjectKey;
 use crate::pb::etcdserverpb::AlarmMember;
@@ -26,11 +27,11 @@ pub(crate) struct LeaseUsage {
 
 /// The report's data. A field is empty or incomplete if damage prevented reading it.
 #[derive(Debug, Default)]
-pub(crate) struct Overview {
+pub(crate) struct DatabaseOverview {
     pub(crate) top: Option<Top>,
     pub(crate) tree: Vec<TreeNode>,
-    pub(crate) resources: Vec<Group<Usage>>,
-    pub(crate) namespaces: Vec<Group<Usage>>,
+    pub(crate) resources: Vec<KeyGroup<UsageTotals>>,
+    pub(crate) namespaces: Vec<KeyGroup<UsageTotals>>,
     pub(crate) cluster_version: Option<Version>,
     pub(crate) members: Vec<Member>,
     pub(crate) alarms: Vec<AlarmMember>,
@@ -40,12 +41,16 @@ pub(crate) struct Overview {
     pub(crate) errors: Vec<HistoryError>,
 }
 
-pub(crate) fn overview(rows: &Rows<'_>, delimiter: u8, progress: OnProgress<'_>) -> Overview {
+pub(crate) fn overview(
+    rows: &StoredRevisions<'_>,
+    delimiter: u8,
+    progress: OnProgress<'_>,
+) -> DatabaseOverview {
     let grouping = Grouping::Prefix { depth: TREE_DEPTH, delimiter };
-    let query = Query { selector: Selector::all(), grouping, limit: TREE_KEYS };
+    let query = UsageQuery { selector: KeySelector::all(), grouping, limit: TREE_KEYS };
     let mut overview = match top(rows, &query, progress) {
         Ok(top) => summarize(top, delimiter),
-        Err(error) => Overview { errors: vec![error], ..Overview::default() },
+        Err(error) => DatabaseOverview { errors: vec![error], ..DatabaseOverview::default() },
     };
     let mut leases = Ranking::new(TABLE_ROWS);
     for bucket in [Bucket::Cluster, Bucket::Members, Bucket::Alarm, Bucket::Lease] {
@@ -63,7 +68,7 @@ pub(crate) fn overview(rows: &Rows<'_>, delimiter: u8, progress: OnProgress<'_>)
         });
         overview.errors.extend(scanned.err());
     }
-    Overview { leases: leases.finish().collect(), ..overview }
+    DatabaseOverview { leases: leases.finish().collect(), ..overview }
 }
 
 fn truncate_keys<T>(rows: &mut Vec<T>, key_length: fn(&T) -> usize) {
@@ -75,23 +80,23 @@ fn truncate_keys<T>(rows: &mut Vec<T>, key_length: fn(&T) -> usize) {
     rows.truncate(fitting.count().max(TABLE_ROWS));
 }
 
-fn summarize(mut top: Top, delimiter: u8) -> Overview {
+fn summarize(mut top: Top, delimiter: u8) -> DatabaseOverview {
     let prefixes = std::mem::take(&mut top.usage.all_groups);
-    let all = Selector::all();
+    let all = KeySelector::all();
     // Sum the per-prefix totals instead of visiting every key. The prefix of a Kubernetes key is
     // enough for this, because it contains the resource and the namespace.
     let [resources, namespaces] = [Grouping::Resource, Grouping::Namespace].map(|grouping| {
-        let mut groups = KeyMap::<Usage>::default();
+        let mut groups = KeyMap::<UsageTotals>::default();
         for (prefix, usage) in prefixes.iter() {
             if delimiter == b'/' && ObjectKey::parse(prefix).is_some() {
                 *groups.entry(&grouping.group_of(prefix, &all)) += *usage;
             }
         }
-        Group::rank(&groups.into_list(), TABLE_ROWS, Usage::bytes)
+        KeyGroup::rank(&groups.into_list(), TABLE_ROWS, UsageTotals::bytes)
     });
     let keys = top.heaviest.iter().map(|key| (&key.key[..], key.usage));
     let tree = prefix_tree(prefixes, keys, delimiter, TREE_PREFIXES);
     truncate_keys(&mut top.usage.largest, |row| row.key.len());
     truncate_keys(&mut top.most_rewritten, |row| row.key.len());
-    Overview { top: Some(top), tree, resources, namespaces, ..Overview::default() }
+    DatabaseOverview { top: Some(top), tree, resources, namespaces, ..DatabaseOverview::default() }
 }

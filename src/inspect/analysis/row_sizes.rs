@@ -3,15 +3,15 @@
 use std::cell::Cell;
 use std::hash::RandomState;
 
-use super::Rows;
+use super::StoredRevisions;
 use super::defrag_size::stored_size;
 use super::rows::is_put;
 use crate::format::bolt::{Page, Pgid};
 use crate::format::mvcc::Revision;
 use crate::inspect::HistoryError;
-use crate::inspect::keyspace::history::Row;
-use crate::inspect::keyspace::row_table::{Chunk, Fingerprint, RowTable};
-use crate::keys::analysis::Selector;
+use crate::inspect::keyspace::history::RevisionRow;
+use crate::inspect::keyspace::row_table::{Fingerprint, LeafChunk, RowTable};
+use crate::keys::analysis::KeySelector;
 
 /// Keep this struct small, because ten million of them must fit in memory.
 pub(super) struct RowSize {
@@ -53,11 +53,14 @@ pub(super) struct LeafPlace {
 
 pub(super) type SizeTable = RowTable<LeafPlace, RowSize>;
 
-pub(super) fn size(row: &Row<'_>) -> u64 {
+pub(super) fn size(row: &RevisionRow<'_>) -> u64 {
     (row.kv.key.len() + row.kv.value.len()) as u64
 }
 
-pub(super) fn read_sizes(rows: &Rows<'_>, selector: &Selector) -> Result<SizeTable, HistoryError> {
+pub(super) fn read_sizes(
+    rows: &StoredRevisions<'_>,
+    selector: &KeySelector,
+) -> Result<SizeTable, HistoryError> {
     let history = &rows.history;
     let Some(leaves) = &history.leaves else { return RowTable::new(Vec::new()) };
     let seed = RandomState::new();
@@ -88,7 +91,7 @@ pub(super) fn read_sizes(rows: &Rows<'_>, selector: &Selector) -> Result<SizeTab
         let last = last.map(|row| row.revision).unwrap_or_default();
         Ok::<_, HistoryError>(LeafPlace { page: page.id(), part, last })
     };
-    let chunks = leaves.parts().in_file_order(Chunk::default, |chunk, part| {
+    let chunks = leaves.parts().in_file_order(LeafChunk::default, |chunk, part| {
         leaves.pages::<HistoryError>(part, |page| {
             chunk.add(page, |sizes| read(page, part, sizes));
             Ok(())

@@ -5,7 +5,7 @@ use std::num::NonZeroU64;
 use crate::format::bolt::Page;
 use crate::format::mvcc::{self, Bounds};
 use crate::format::schema::{self, Bucket};
-use crate::inspect::keyspace::history::{History, Place, Row};
+use crate::inspect::keyspace::history::{KeyBucket, RevisionRow, RowLocation};
 use crate::inspect::{Database, HistoryError};
 use crate::keys::analysis::OnProgress;
 use crate::pb::mvccpb::{Event, KeyValue, event::EventType};
@@ -15,25 +15,25 @@ use crate::pb::mvccpb::{Event, KeyValue, event::EventType};
 pub(crate) struct RowId(NonZeroU64);
 
 impl RowId {
-    pub(super) fn of(row: &Row<'_>) -> Self {
+    pub(super) fn of(row: &RevisionRow<'_>) -> Self {
         Self::at(row.place)
     }
 
-    pub(super) fn at(place: Place) -> Self {
+    pub(super) fn at(place: RowLocation) -> Self {
         Self(NonZeroU64::MIN.saturating_add(place.packed()))
     }
 }
 
 /// The stored revisions of one database.
 #[derive(Debug)]
-pub(crate) struct Rows<'i> {
-    pub(super) history: History<'i>,
+pub(crate) struct StoredRevisions<'i> {
+    pub(super) history: KeyBucket<'i>,
     bounds: Bounds,
 }
 
-impl<'i> Rows<'i> {
+impl<'i> StoredRevisions<'i> {
     pub(crate) fn open(database: &Database<'i>) -> Result<Self, HistoryError> {
-        let history = History::open(database.tx())?;
+        let history = KeyBucket::open(database.tx())?;
         Ok(Self { bounds: history.bounds()?, history })
     }
 
@@ -61,7 +61,9 @@ impl<'i> Rows<'i> {
     }
 
     pub(super) fn pair_without_value(&self, id: RowId) -> Result<KeyValue, HistoryError> {
-        self.read(id, |row| to_pair(&Row { kv: mvcc::KeyValue { value: &[], ..row.kv }, ..*row }))
+        self.read(id, |row| {
+            to_pair(&RevisionRow { kv: mvcc::KeyValue { value: &[], ..row.kv }, ..*row })
+        })
     }
 
     /// Returns a row as the event that a watch would deliver.
@@ -75,16 +77,16 @@ impl<'i> Rows<'i> {
     pub(super) fn read<T>(
         &self,
         id: RowId,
-        read: impl FnOnce(&Row<'_>) -> T,
+        read: impl FnOnce(&RevisionRow<'_>) -> T,
     ) -> Result<T, HistoryError> {
-        self.history.at(Place::unpacked(id.0.get() - 1), read)
+        self.history.at(RowLocation::unpacked(id.0.get() - 1), read)
     }
 
     /// Visits every row, newest first.
     pub(super) fn scan(
         &self,
         progress: OnProgress<'_>,
-        mut visit: impl FnMut(&Row<'_>) -> Result<(), HistoryError>,
+        mut visit: impl FnMut(&RevisionRow<'_>) -> Result<(), HistoryError>,
     ) -> Result<(), HistoryError> {
         self.scan_pages(progress, |rows| rows.iter().try_for_each(&mut visit))
     }
@@ -93,7 +95,7 @@ impl<'i> Rows<'i> {
     pub(super) fn scan_pages(
         &self,
         progress: OnProgress<'_>,
-        visit: impl FnMut(&[Row<'_>]) -> Result<(), HistoryError>,
+        visit: impl FnMut(&[RevisionRow<'_>]) -> Result<(), HistoryError>,
     ) -> Result<(), HistoryError> {
         self.scan_pages_until(progress, || false, visit)
     }
@@ -103,7 +105,7 @@ impl<'i> Rows<'i> {
         &self,
         progress: OnProgress<'_>,
         is_done: impl Fn() -> bool,
-        mut visit: impl FnMut(&[Row<'_>]) -> Result<(), HistoryError>,
+        mut visit: impl FnMut(&[RevisionRow<'_>]) -> Result<(), HistoryError>,
     ) -> Result<(), HistoryError> {
         let mut newer = None;
         let mut visit_page = |page: &Page<'_>| {
@@ -161,11 +163,11 @@ impl<'i> Rows<'i> {
 
 /// Returns whether a row is a put. `snapshot restore --bump-revision` adds a row with an empty key,
 /// which does not count.
-pub(super) fn is_put(row: &Row<'_>) -> bool {
+pub(super) fn is_put(row: &RevisionRow<'_>) -> bool {
     !row.bucket_key.tombstone && !row.kv.key.is_empty()
 }
 
-fn to_pair(row: &Row<'_>) -> KeyValue {
+fn to_pair(row: &RevisionRow<'_>) -> KeyValue {
     // Use the row's revision, because a tombstone's `KeyValue` holds only the key.
     KeyValue { mod_revision: row.bucket_key.revision.main, ..row.kv.to_message() }
 }

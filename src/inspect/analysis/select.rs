@@ -2,22 +2,23 @@
 
 use super::key_table::KeyTable;
 use super::rows::is_put;
-use super::{RowId, Rows};
+use super::{RowId, StoredRevisions};
 use crate::format::mvcc::range_order::sort_and_limit;
-use crate::inspect::keyspace::history::Row;
+use crate::inspect::keyspace::history::RevisionRow;
 use crate::inspect::{GetRequest, HistoryError, Order, SortBy};
 use crate::keys::analysis::{KeyList, OnProgress};
 use crate::pb::mvccpb::KeyValue;
 
 /// Visits the newest row of each wanted key that exists at `revision`.
 pub(super) fn scan_live<'r>(
-    rows: &'r Rows<'r>,
+    rows: &'r StoredRevisions<'r>,
     wanted: impl Fn(&[u8]) -> bool,
     revision: i64,
     progress: OnProgress<'_>,
-    mut visit: impl FnMut(&Row<'_>) -> Result<(), HistoryError>,
+    mut visit: impl FnMut(&RevisionRow<'_>) -> Result<(), HistoryError>,
 ) -> Result<(), HistoryError> {
-    let selected = |row: &Row<'_>| row.bucket_key.revision.main <= revision && wanted(row.kv.key);
+    let selected =
+        |row: &RevisionRow<'_>| row.bucket_key.revision.main <= revision && wanted(row.kv.key);
     KeyTable::<()>::new(rows).scan(rows, selected, progress, |seen, row, hash| {
         if seen.hashed_entry(row, hash)?.1 && is_put(row) { visit(row) } else { Ok(()) }
     })
@@ -59,7 +60,7 @@ enum Trail {
 /// Calls `earlier(last, older)` for each older value of a deleted key, newest first, back to the
 /// key's previous deletion. `last` is the row of the key's last value.
 pub(super) fn find_deleted(
-    rows: &Rows<'_>,
+    rows: &StoredRevisions<'_>,
     wanted: impl Fn(&[u8]) -> bool,
     revision: i64,
     progress: OnProgress<'_>,
@@ -67,7 +68,7 @@ pub(super) fn find_deleted(
 ) -> Result<DeletedKeys, HistoryError> {
     let mut found = KeyList::default();
     let mut tombstones = 0;
-    let selected = |row: &Row<'_>| {
+    let selected = |row: &RevisionRow<'_>| {
         row.bucket_key.revision.main <= revision && !row.kv.key.is_empty() && wanted(row.kv.key)
     };
     KeyTable::<Trail>::new(rows).scan(rows, selected, progress, |table, row, hash| {
@@ -99,7 +100,7 @@ pub(super) fn find_deleted(
 
 /// Returns the deleted keys in the request's range, filtered and sorted by their last values.
 pub(crate) fn deleted(
-    rows: &Rows<'_>,
+    rows: &StoredRevisions<'_>,
     request: &GetRequest,
     progress: OnProgress<'_>,
 ) -> Result<DeletedKeys, HistoryError> {

@@ -1,16 +1,16 @@
-//! Implements [`Source`] for a database file, so that queries can run without a server.
+//! Implements [`KeySource`] for a database file, so that queries can run without a server.
 
 use std::collections::HashMap;
 use std::sync::OnceLock;
 
 use super::select::{find_deleted, scan_live};
-use super::{RowId, Rows};
+use super::{RowId, StoredRevisions};
 use crate::base::os::parallel;
 use crate::format::schema::{Bucket, Row};
 use crate::inspect::HistoryError;
 use crate::keys::analysis::{
-    Deletion, Deletions, Fetch, KeyHistory, KeyList, OnProgress, PastValue, Predicate, Selector,
-    Source, SourceError, Stream,
+    Deletions, Fetch, KeyDeletion, KeyHistory, KeyList, KeySelector, KeySource, OnProgress,
+    PastValue, Predicate, SourceError, SourceStream,
 };
 use crate::pb::mvccpb::KeyValue;
 
@@ -27,14 +27,14 @@ impl From<HistoryError> for SourceError {
 /// A database file at one revision. Each query scans the file once and loads values on demand.
 #[derive(Debug)]
 pub(crate) struct FileSource<'r> {
-    pub(crate) rows: &'r Rows<'r>,
+    pub(crate) rows: &'r StoredRevisions<'r>,
     revision: i64,
     lease_ttls: OnceLock<HashMap<i64, i64>>,
 }
 
 impl<'r> FileSource<'r> {
     /// Creates a source that reads at `revision`, or at the current revision for 0.
-    pub(crate) fn new(rows: &'r Rows<'r>, revision: i64) -> Result<Self, HistoryError> {
+    pub(crate) fn new(rows: &'r StoredRevisions<'r>, revision: i64) -> Result<Self, HistoryError> {
         Ok(Self { rows, revision: rows.resolve(revision)?, lease_ttls: OnceLock::new() })
     }
 
@@ -58,17 +58,17 @@ impl<'r> FileSource<'r> {
     }
 }
 
-impl Source for FileSource<'_> {
+impl KeySource for FileSource<'_> {
     fn revision(&self) -> i64 {
         self.revision
     }
 
     fn scan<'a>(
         &'a self,
-        selector: &'a Selector,
+        selector: &'a KeySelector,
         fetch: Fetch<'a>,
         progress: OnProgress<'a>,
-    ) -> Result<Stream<'a, KeyValue>, SourceError> {
+    ) -> Result<SourceStream<'a, KeyValue>, SourceError> {
         let mut keys = KeyList::default();
         let mut batch = Vec::new();
         let first_half = |done, total| progress(done, 2 * total);
@@ -106,7 +106,7 @@ impl Source for FileSource<'_> {
 
     fn changes(
         &self,
-        selector: &Selector,
+        selector: &KeySelector,
         progress: OnProgress<'_>,
     ) -> Result<KeyHistory<'_>, SourceError> {
         let mut found = KeyList::default();
@@ -130,7 +130,7 @@ impl Source for FileSource<'_> {
 
     fn deleted<'a>(
         &'a self,
-        selector: &'a Selector,
+        selector: &'a KeySelector,
         progress: OnProgress<'a>,
     ) -> Result<Deletions<'a>, SourceError> {
         let mut earlier = HashMap::<RowId, Vec<RowId>>::new();
@@ -140,7 +140,7 @@ impl Source for FileSource<'_> {
         let load = move |id| Ok::<_, SourceError>(PastValue::stored(self.rows.pair(id)?));
         let keys = found.keys.into_iter().map(move |key| {
             let earlier = earlier.remove(&key.last_value).unwrap_or_default();
-            Ok(Deletion {
+            Ok(KeyDeletion {
                 last: load(key.last_value)?,
                 deleted_revision: key.deleted_revision,
                 earlier: Box::new(earlier.into_iter().map(load)),

@@ -10,11 +10,11 @@ use serde::Serialize;
 use super::defrag_size::{Packer, measure_other_buckets};
 use super::row_sizes::{RowKind, RowSize, SizeTable, read_sizes, size};
 use super::rows::is_put;
-use super::{RowId, Rows};
+use super::{RowId, StoredRevisions};
 use crate::inspect::HistoryError;
-use crate::inspect::keyspace::history::{Place, Row};
+use crate::inspect::keyspace::history::{RevisionRow, RowLocation};
 use crate::keys::analysis::{
-    LeaseSpace, OnProgress, Query, Ranking, Usage, UsageCounter, UsageSummary, json,
+    LeaseSpace, OnProgress, Ranking, UsageCounter, UsageQuery, UsageSummary, UsageTotals, json,
 };
 
 /// Space usage. The size fields cover the whole database, and the rest covers the selected keys.
@@ -43,7 +43,7 @@ pub(crate) struct KeyUsage {
     #[serde(flatten, serialize_with = "json::key")]
     pub(crate) key: Vec<u8>,
     #[serde(flatten)]
-    pub(crate) usage: Usage,
+    pub(crate) usage: UsageTotals,
     /// The number of writes since the key was created, or 0 if it is deleted.
     pub(crate) version: i64,
 }
@@ -74,8 +74,8 @@ type OlderRows = HashMap<u64, Tally, foldhash::fast::RandomState>;
 type KeyRanking = Ranking<(u64, RowId, Tally)>;
 
 pub(crate) fn top(
-    rows: &Rows<'_>,
-    query: &Query,
+    rows: &StoredRevisions<'_>,
+    query: &UsageQuery,
     progress: OnProgress<'_>,
 ) -> Result<Top, HistoryError> {
     let tx = &rows.history.tx;
@@ -118,9 +118,9 @@ pub(crate) fn top(
 
 /// Adds up the selected rows. Also returns the number of live keys of each lease.
 fn count_groups(
-    rows: &Rows<'_>,
+    rows: &StoredRevisions<'_>,
     table: &SizeTable,
-    query: &Query,
+    query: &UsageQuery,
     progress: OnProgress<'_>,
 ) -> Result<(UsageSummary, HashMap<i64, u64>), HistoryError> {
     let mut counter = UsageCounter::new(query);
@@ -160,7 +160,7 @@ fn rank(table: &SizeTable, older: &OlderRows, limit: usize) -> [KeyRanking; 2] {
             let rewrites = tally.revisions.into();
             tally.add(row);
             age += 1;
-            let item = || (age, RowId::at(Place { page: leaf.facts.page, element }), tally);
+            let item = || (age, RowId::at(RowLocation { page: leaf.facts.page, element }), tally);
             for (ranking, score) in rankings.iter_mut().zip([rewrites, tally.bytes]) {
                 if score > 0 {
                     ranking.offer(score, item);
@@ -171,14 +171,17 @@ fn rank(table: &SizeTable, older: &OlderRows, limit: usize) -> [KeyRanking; 2] {
     rankings
 }
 
-fn describe(rows: &Rows<'_>, ranking: KeyRanking) -> Result<Vec<KeyUsage>, HistoryError> {
+fn describe(
+    rows: &StoredRevisions<'_>,
+    ranking: KeyRanking,
+) -> Result<Vec<KeyUsage>, HistoryError> {
     let keys = ranking.finish();
     keys.map(|(_, newest, tally)| rows.read(newest, |row| key_usage(row, &tally))).collect()
 }
 
-fn key_usage(newest: &Row<'_>, tally: &Tally) -> KeyUsage {
+fn key_usage(newest: &RevisionRow<'_>, tally: &Tally) -> KeyUsage {
     let (keys, live_bytes) = if is_put(newest) { (1, size(newest)) } else { (0, 0) };
-    let usage = Usage {
+    let usage = UsageTotals {
         keys,
         live_bytes,
         history_bytes: tally.bytes - live_bytes,
@@ -193,22 +196,25 @@ mod tests {
     use super::*;
     use crate::inspect::Database;
     use crate::inspect::aged_image::AgedImage;
-    use crate::keys::analysis::{Grouping, NO_PROGRESS, Selector};
+    use crate::keys::analysis::{Grouping, KeySelector, NO_PROGRESS};
     use crate::pb::mvccpb::KeyValue;
 
     #[test]
     fn scattered_leaves_are_read_in_file_order() {
         let image = AgedImage::new(|_| {});
-        let rows = Rows::open(&Database::of(&image).unwrap()).unwrap();
-        let query =
-            Query { selector: Selector::prefix(b"/"), grouping: Grouping::Resource, limit: 1 };
+        let rows = StoredRevisions::open(&Database::of(&image).unwrap()).unwrap();
+        let query = UsageQuery {
+            selector: KeySelector::prefix(b"/"),
+            grouping: Grouping::Resource,
+            limit: 1,
+        };
         let top = top(&rows, &query, NO_PROGRESS).unwrap();
         image.assert_read_in_file_order();
 
         let size = |kv: &KeyValue| (kv.key.len() + kv.value.len()) as u64;
         let all = || image.rows.iter().map(|(_, kv)| kv);
         let live_bytes = image.live.values().map(size).sum();
-        let expected = Usage {
+        let expected = UsageTotals {
             keys: image.live.len() as u64,
             live_bytes,
             history_bytes: all().map(size).sum::<u64>() - live_bytes,

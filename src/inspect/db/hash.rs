@@ -8,14 +8,14 @@ use crate::base::os::parallel::in_ranges;
 use crate::format::bolt::{self, Tx};
 use crate::format::mvcc::Checksum;
 use crate::format::schema::Bucket as EtcdBucket;
-use crate::inspect::keyspace::leaves::{Leaves, sum_page};
+use crate::inspect::keyspace::leaves::{BucketLeaves, sum_page};
 
 /// Computes the CRC-32C of all buckets, as `etcd-dump-db hash` does.
 pub fn database_hash(tx: &Tx<'_>) -> Result<u32, bolt::Error> {
     let mut sum = Checksum::default();
     for (name, bucket) in buckets(tx)? {
         sum.bytes(&name);
-        let leaves = Leaves::of(&bucket)?;
+        let leaves = BucketLeaves::of(&bucket)?;
         let plain = name != EtcdBucket::Meta.name().as_bytes();
         let exclude = |key: &[u8]| !plain && EtcdBucket::unhashed(&name, key);
         let sums = in_ranges(leaves.len(), |range| {

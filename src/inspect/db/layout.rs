@@ -35,12 +35,12 @@ pub(crate) struct TreePage {
     pub(crate) kind: Option<Kind>,
     pub(crate) usage: PageUsage,
     pub(crate) first_key: Option<Vec<u8>>,
-    /// Positions in [`Layout::pages`].
+    /// Positions in [`BucketLayout::pages`].
     pub(crate) children: Vec<usize>,
 }
 
 #[derive(Debug, Default)]
-pub(crate) struct Layout {
+pub(crate) struct BucketLayout {
     /// The root is first, and each page precedes its children.
     pub(crate) pages: Vec<TreePage>,
     pub(crate) levels: Vec<PageUsage>,
@@ -50,7 +50,7 @@ pub(crate) struct Layout {
     pub(crate) problems: Problems,
 }
 
-impl Layout {
+impl BucketLayout {
     pub(crate) fn of(rows: &Rows<'_>) -> Self {
         let mut tree = Self { is_inline: rows.is_inline(), ..Self::default() };
         let mut ancestors: Vec<usize> = Vec::new();

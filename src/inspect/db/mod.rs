@@ -26,7 +26,7 @@ mod tree;
 mod walk;
 
 pub use hash::database_hash;
-pub(crate) use layout::{Layout, PageUsage, TreePage};
+pub(crate) use layout::{BucketLayout, PageUsage, TreePage};
 pub(crate) use locate::{KeyRow, KeyRows};
 pub use page::{PageError, read_page};
 pub(crate) use pages::MissingHeader;

@@ -4,7 +4,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 
 use crate::base::os::parallel::in_ranges;
 use crate::format::bolt::{Bucket, Error, Fault, Page, Pgid, Root, Tx};
-use crate::inspect::keyspace::leaves::Leaves;
+use crate::inspect::keyspace::leaves::BucketLeaves;
 
 /// Page and key counts of one or more buckets.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
@@ -72,7 +72,7 @@ pub fn stats(bucket: &Bucket<'_>) -> Result<Stats, Error> {
 /// Counts some of the pages of one bucket, and checks the order of their keys.
 struct Walk<'w, 'i> {
     tx: Tx<'i>,
-    leaves: &'w Leaves<'i>,
+    leaves: &'w BucketLeaves<'i>,
     page_budget: &'w AtomicU64,
     nesting_budget: u64,
     stats: Stats,
@@ -87,7 +87,7 @@ fn of_bucket(
     nesting_budget: u64,
 ) -> Result<Stats, Error> {
     let tx = *bucket.tx();
-    let leaves = &Leaves::of(bucket)?;
+    let leaves = &BucketLeaves::of(bucket)?;
     let start = |before| Walk {
         tx,
         leaves,

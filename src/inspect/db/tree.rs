@@ -3,7 +3,7 @@
 use std::borrow::Cow;
 
 use crate::format::bolt::{Bucket, Error, Tx};
-use crate::inspect::keyspace::leaves::{Leaves, absent, bucket_in};
+use crate::inspect::keyspace::leaves::{BucketLeaves, absent, bucket_in};
 
 /// A bucket and its nested buckets.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -25,7 +25,7 @@ const MAX_DEPTH: usize = 64;
 ///
 /// Fails if a page is damaged or keys are out of order.
 pub fn buckets<'i>(tx: &Tx<'i>) -> Result<Vec<(Vec<u8>, Bucket<'i>)>, Error> {
-    Leaves::of(&tx.root())?.in_order(|_| Ok(()))?;
+    BucketLeaves::of(&tx.root())?.in_order(|_| Ok(()))?;
     tx.buckets()
 }
 
@@ -63,7 +63,7 @@ pub fn structure(bucket: &Bucket<'_>, name: &[u8]) -> Result<Node, Error> {
 }
 
 fn walk(bucket: &Bucket<'_>, name: &[u8], depth: usize, budget: &mut u64) -> Result<Node, Error> {
-    Leaves::of(bucket)?.in_order(|_| Ok(()))?;
+    BucketLeaves::of(bucket)?.in_order(|_| Ok(()))?;
     let mut keys = 0;
     let mut buckets = Vec::new();
     let parts = bucket.parts()?;

@@ -7,7 +7,7 @@
 //!
 //! Only keys and row locations stay in memory. Values are read from the file when needed.
 
-use super::history::{History, HistoryError, Place, Row};
+use super::history::{HistoryError, KeyBucket, RevisionRow, RowLocation};
 use crate::format::mvcc::{End, KeyRange, KeyValue, range_order};
 use crate::inspect::Database;
 use crate::pb::etcdserverpb::RangeRequest;
@@ -167,7 +167,7 @@ impl GetRequest {
 /// The result of [`get`]. Values stay in the file until [`Found::each`] visits them.
 #[derive(Debug)]
 pub struct Found<'i> {
-    history: History<'i>,
+    history: KeyBucket<'i>,
     places: Vec<u64>,
     keys_only: bool,
     /// The latest revision of the database.
@@ -196,7 +196,7 @@ struct Hit {
 ///
 /// Fails if the revision is compacted or in the future, or if a row or page is damaged.
 pub fn get<'i>(database: &Database<'i>, request: &GetRequest) -> Result<Found<'i>, HistoryError> {
-    let history = History::open(database.tx())?;
+    let history = KeyBucket::open(database.tx())?;
     let bounds = history.bounds()?;
     let at = bounds.read_at(request.revision)?;
     let mut hits = Vec::new();
@@ -224,16 +224,16 @@ pub fn get<'i>(database: &Database<'i>, request: &GetRequest) -> Result<Found<'i
 /// Calls `found` for every live key in the range. The argument is `None` if the key is only
 /// counted, because of a filter or `count_only`.
 fn collect(
-    history: &History<'_>,
+    history: &KeyBucket<'_>,
     request: &GetRequest,
     at: i64,
     mut found: impl FnMut(Option<Hit>),
 ) -> Result<(), HistoryError> {
     // Skip rows below revision 1, as etcd's key index does.
-    let wanted = |row: &Row<'_>| {
+    let wanted = |row: &RevisionRow<'_>| {
         (1..=at).contains(&row.bucket_key.revision.main) && request.keys.contain(row.kv.key)
     };
-    let hit = |row: &Row<'_>| {
+    let hit = |row: &RevisionRow<'_>| {
         let kv = &row.kv;
         let shown = !request.count_only
             && request.created.contains(kv.create)
@@ -263,7 +263,7 @@ fn collect(
 
 /// Applies the request's order and limit. Returns whether the limit removed any hit.
 fn sort_and_limit(
-    history: &History<'_>,
+    history: &KeyBucket<'_>,
     request: &GetRequest,
     hits: &mut Vec<Hit>,
 ) -> Result<bool, HistoryError> {
@@ -280,8 +280,8 @@ fn sort_and_limit(
     failed.map_or(Ok(more), Err)
 }
 
-fn value(history: &History<'_>, place: u64) -> Result<Vec<u8>, HistoryError> {
-    history.at(Place::unpacked(place), |row| row.kv.value.to_vec())
+fn value(history: &KeyBucket<'_>, place: u64) -> Result<Vec<u8>, HistoryError> {
+    history.at(RowLocation::unpacked(place), |row| row.kv.value.to_vec())
 }
 
 impl Found<'_> {
@@ -295,7 +295,7 @@ impl Found<'_> {
 
     pub(crate) fn pairs(&self) -> impl Iterator<Item = Result<mvccpb::KeyValue, HistoryError>> {
         self.places.iter().map(|&place| {
-            self.history.at(Place::unpacked(place), |row| {
+            self.history.at(RowLocation::unpacked(place), |row| {
                 let value = if self.keys_only { &[][..] } else { row.kv.value };
                 KeyValue { value, ..row.kv }.to_message()
             })

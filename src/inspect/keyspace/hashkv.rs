@@ -1,6 +1,6 @@
 //! Computes etcd's `HashKV` checksum from a database file.
 
-use super::history::{History, HistoryError, KeepSet};
+use super::history::{HistoryError, KeepSet, KeyBucket};
 use crate::base::os::parallel::{self, ranges};
 use crate::format::bolt::Tx;
 use crate::format::mvcc::{Checksum, HashKv};
@@ -29,18 +29,18 @@ enum JobResult {
 ///
 /// Fails if the revision is compacted or in the future, or if a row or page is damaged.
 pub fn hashkv(tx: Tx<'_>, revision: i64) -> Result<HashKvReport, HistoryError> {
-    let history = History::open(tx)?;
+    let history = KeyBucket::open(tx)?;
     hash_history(&history, revision).map_err(|error| history.first_fault(error))
 }
 
 /// Returns the current revision that a server would report after opening this database.
 pub(crate) fn current_revision(tx: Tx<'_>) -> Result<i64, HistoryError> {
-    Ok(History::open(tx)?.bounds()?.current)
+    Ok(KeyBucket::open(tx)?.bounds()?.current)
 }
 
 /// Returns the oldest revision that a server could read from this database.
 pub(crate) fn oldest_revision(tx: Tx<'_>) -> Result<i64, HistoryError> {
-    Ok(History::open(tx)?.bounds()?.compact.max(1))
+    Ok(KeyBucket::open(tx)?.bounds()?.compact.max(1))
 }
 
 /// Computes the hash that a server would return at `revision` after compacting to `compact`.
@@ -53,7 +53,7 @@ pub(crate) fn hashkv_after_compaction(
     revision: i64,
     compact: i64,
 ) -> Result<Option<u32>, HistoryError> {
-    let history = History::open(tx)?;
+    let history = KeyBucket::open(tx)?;
     let bounds = history.bounds()?;
     let hash = HashKv { compact, revision: bounds.hashed_at(revision)? };
     let kept = if compact > 0 { Some(history.kept(hash.revision)?) } else { None };
@@ -64,7 +64,7 @@ pub(crate) fn hashkv_after_compaction(
     Ok(sum.map(|sum| HashKv::start().then(sum).value()))
 }
 
-fn hash_history(history: &History<'_>, revision: i64) -> Result<HashKvReport, HistoryError> {
+fn hash_history(history: &KeyBucket<'_>, revision: i64) -> Result<HashKvReport, HistoryError> {
     let bounds = history.bounds()?;
     let compact = bounds.compact;
     let hash = HashKv { compact, revision: bounds.hashed_at(revision)? };

@@ -3,18 +3,18 @@
 //! Each row of the bucket is one revision of one user key, and rows are sorted by revision. The
 //! bucket is read in parts. A part is one leaf page, unless the tree is unbalanced.
 //!
-//! - `History::sum` walks forward. Several threads can each checksum a range of parts.
-//! - `History::newest` and `History::kept` walk backward on one thread. A backward walk meets the
-//!   newest row of each user key first, so it can find the live keys and the rows that HashKV
+//! - `KeyBucket::sum` walks forward. Several threads can each checksum a range of parts.
+//! - `KeyBucket::newest` and `KeyBucket::kept` walk backward on one thread. A backward walk meets
+//!   the newest row of each user key first, so it can find the live keys and the rows that HashKV
 //!   includes. To remember a key, the walk stores only an eight-byte location.
 
 use std::ops::Range;
 use std::path::PathBuf;
 
-use super::leaves::{Leaves, Run, bucket_in, out_of_order};
+use super::leaves::{BucketLeaves, Run, bucket_in, out_of_order};
 use crate::format::bolt::{self, Page, Pgid, Tx};
 use crate::format::mvcc::{
-    BadRowKey, Bounds, Checksum, HashKv, KeyAt, KeyIndex, KeySet, KeyValue, NotKeyValue,
+    BadRowKey, Bounds, Checksum, HashKv, KeyAt, KeyIndex, KeyLocationSet, KeyValue, NotKeyValue,
     OutOfRange, RowKey,
 };
 use crate::format::schema::{Bucket, Meta, Undecodable};
@@ -59,16 +59,16 @@ pub enum RowFault {
 }
 
 #[derive(Debug, Clone, Copy)]
-pub(crate) struct Row<'p> {
+pub(crate) struct RevisionRow<'p> {
     /// The key of the row in bucket `key`. The user's key is in `kv`.
     pub(crate) bucket_key: RowKey,
     pub(crate) kv: KeyValue<'p>,
-    pub(crate) place: Place,
+    pub(crate) place: RowLocation,
 }
 
 /// The location of a row. The page is 0 in an inline bucket.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) struct Place {
+pub(crate) struct RowLocation {
     pub(crate) page: Pgid,
     pub(crate) element: usize,
 }
@@ -76,7 +76,7 @@ pub(crate) struct Place {
 /// The low bits of a packed location hold the element index, which bbolt limits to a `u16`.
 pub(crate) const ELEMENT_BITS: u32 = 16;
 
-impl Place {
+impl RowLocation {
     pub(crate) fn packed(self) -> u64 {
         self.page.0 << ELEMENT_BITS | self.element as u64
     }
@@ -89,10 +89,10 @@ impl Place {
 
 /// The `key` bucket of one transaction.
 #[derive(Debug)]
-pub(crate) struct History<'i> {
+pub(crate) struct KeyBucket<'i> {
     pub(crate) tx: Tx<'i>,
     /// `None` if the bucket is missing, which counts as an empty history.
-    pub(crate) leaves: Option<Leaves<'i>>,
+    pub(crate) leaves: Option<BucketLeaves<'i>>,
     pub(crate) meta: Meta,
     /// The rows of the `meta` bucket that cannot be decoded.
     undecodable: Vec<Undecodable>,
@@ -115,7 +115,7 @@ pub(crate) fn read_meta(tx: &Tx<'_>) -> Result<(Meta, Vec<Undecodable>), bolt::E
     Ok((meta, undecodable))
 }
 
-impl<'i> History<'i> {
+impl<'i> KeyBucket<'i> {
     /// Reads the `meta` bucket, and the branch pages and last row of the `key` bucket.
     ///
     /// # Errors
@@ -124,13 +124,13 @@ impl<'i> History<'i> {
     pub(crate) fn open(tx: Tx<'i>) -> Result<Self, HistoryError> {
         let (meta, undecodable) = read_meta(&tx)?;
         let bucket = bucket_in(&tx.root(), Bucket::Key.name().as_bytes())?;
-        let leaves = bucket.as_ref().map(Leaves::of).transpose()?;
+        let leaves = bucket.as_ref().map(BucketLeaves::of).transpose()?;
         let mut history = Self { tx, leaves, meta, undecodable, last: None };
         if let Some(bucket) = &bucket {
             let mut cursor = bucket.cursor();
             cursor.last()?;
             if let Some(entry) = cursor.entry()? {
-                let place = Place { page: entry.page, element: entry.element };
+                let place = RowLocation { page: entry.page, element: entry.element };
                 let row = RowKey::decode(entry.key).map_err(|error| {
                     bad_row(&tx, place, entry.key, entry.value, RowFault::Key(error))
                 });
@@ -170,12 +170,12 @@ impl<'i> History<'i> {
         }
     }
 
-    /// Returns the number of parts. [`History::sum`] takes a range of indexes below this number.
+    /// Returns the number of parts. [`KeyBucket::sum`] takes a range of indexes below this number.
     pub(crate) fn leaf_count(&self) -> usize {
-        self.leaves.as_ref().map_or(0, Leaves::len)
+        self.leaves.as_ref().map_or(0, BucketLeaves::len)
     }
 
-    /// Visits the leaf pages of one part. See [`Leaves::pages`].
+    /// Visits the leaf pages of one part. See [`BucketLeaves::pages`].
     fn pages(
         &self,
         part: usize,
@@ -189,14 +189,14 @@ impl<'i> History<'i> {
         &self,
         page: &'p Page<'_>,
         element: usize,
-    ) -> Result<Row<'p>, HistoryError> {
+    ) -> Result<RevisionRow<'p>, HistoryError> {
         read_row(&self.tx, page, element)
     }
 
     /// Visits every row, oldest first.
     pub(crate) fn each(
         &self,
-        mut visit: impl FnMut(Row<'_>) -> Result<(), HistoryError>,
+        mut visit: impl FnMut(RevisionRow<'_>) -> Result<(), HistoryError>,
     ) -> Result<(), HistoryError> {
         let mut before = None;
         for part in 0..self.leaf_count() {
@@ -240,7 +240,7 @@ impl<'i> History<'i> {
     fn check_descending(
         &self,
         page: &Page<'_>,
-        row: &Row<'_>,
+        row: &RevisionRow<'_>,
         behind: &mut Option<RowKey>,
     ) -> Result<(), HistoryError> {
         if behind.is_some_and(|behind| row.bucket_key >= behind) {
@@ -256,12 +256,12 @@ impl<'i> History<'i> {
     /// the row is its key's newest `wanted` row.
     fn each_back(
         &self,
-        wanted: impl Fn(&Row<'_>) -> bool,
-        mut visit: impl FnMut(usize, &Row<'_>, bool),
+        wanted: impl Fn(&RevisionRow<'_>) -> bool,
+        mut visit: impl FnMut(usize, &RevisionRow<'_>, bool),
     ) -> Result<(), HistoryError> {
         let Some(leaves) = &self.leaves else { return Ok(()) };
         let pages = self.tx.reader().file_pages().saturating_add(1);
-        let mut keys = KeySet::new(pages.saturating_mul(1 << ELEMENT_BITS));
+        let mut keys = KeyLocationSet::new(pages.saturating_mul(1 << ELEMENT_BITS));
         let mut hashes = Vec::new();
         let mut behind = None;
         for part in (0..leaves.len()).rev() {
@@ -269,7 +269,7 @@ impl<'i> History<'i> {
                 // Prefetch a whole page of rows, then their hash slots, so that the cache misses
                 // overlap. This loop is the longest single-threaded step of every caller.
                 std::hint::black_box(prefetch(page));
-                let rows: Vec<Row<'_>> = (0..page.count())
+                let rows: Vec<RevisionRow<'_>> = (0..page.count())
                     .rev()
                     .map(|element| self.row(page, element))
                     .collect::<Result<_, _>>()?;
@@ -301,8 +301,8 @@ pub(super) fn read_row<'p>(
     tx: &Tx<'_>,
     page: &'p Page<'_>,
     element: usize,
-) -> Result<Row<'p>, HistoryError> {
-    let place = Place { page: page.id(), element };
+) -> Result<RevisionRow<'p>, HistoryError> {
+    let place = RowLocation { page: page.id(), element };
     let leaf = page.leaf(element).map_err(|fault| {
         HistoryError::Bolt(tx.reader().corrupt(page.offset(), page.id(), &fault))
     })?;
@@ -312,11 +312,17 @@ pub(super) fn read_row<'p>(
     }
     let row = RowKey::decode(leaf.key).map_err(|error| bad(RowFault::Key(error)))?;
     let kv = KeyValue::decode(leaf.value).map_err(|error| bad(RowFault::Value(error)))?;
-    Ok(Row { bucket_key: row, kv, place })
+    Ok(RevisionRow { bucket_key: row, kv, place })
 }
 
 #[cold]
-fn bad_row(tx: &Tx<'_>, place: Place, key: &[u8], value: &[u8], fault: RowFault) -> HistoryError {
+fn bad_row(
+    tx: &Tx<'_>,
+    place: RowLocation,
+    key: &[u8],
+    value: &[u8],
+    fault: RowFault,
+) -> HistoryError {
     HistoryError::Row {
         file: tx.reader().image().path().to_owned(),
         page: place.page.0,
@@ -325,20 +331,20 @@ fn bad_row(tx: &Tx<'_>, place: Place, key: &[u8], value: &[u8], fault: RowFault)
     }
 }
 
-impl KeyAt for History<'_> {
+impl KeyAt for KeyBucket<'_> {
     type Error = HistoryError;
 
     fn key_at<R>(&self, place: u64, look: impl FnOnce(&[u8]) -> R) -> Result<R, HistoryError> {
-        self.at(Place::unpacked(place), |row| look(row.kv.key))
+        self.at(RowLocation::unpacked(place), |row| look(row.kv.key))
     }
 }
 
-impl History<'_> {
+impl KeyBucket<'_> {
     /// Visits the newest `wanted` row of every user key.
     pub(crate) fn newest(
         &self,
-        wanted: impl Fn(&Row<'_>) -> bool,
-        mut visit: impl FnMut(&Row<'_>),
+        wanted: impl Fn(&RevisionRow<'_>) -> bool,
+        mut visit: impl FnMut(&RevisionRow<'_>),
     ) -> Result<(), HistoryError> {
         self.each_back(wanted, |_, row, first| {
             if first {
@@ -353,8 +359,8 @@ impl History<'_> {
     /// that is out of order.
     pub(crate) fn last_of<T>(
         &self,
-        wanted: impl Fn(&Row<'_>) -> bool,
-        make: impl Fn(&Row<'_>) -> T,
+        wanted: impl Fn(&RevisionRow<'_>) -> bool,
+        make: impl Fn(&RevisionRow<'_>) -> T,
     ) -> Result<Option<T>, HistoryError> {
         let Some(leaves) = &self.leaves else { return Ok(None) };
         let mut found = None;
@@ -386,10 +392,10 @@ impl History<'_> {
     /// Reads the row at a location from an earlier walk.
     pub(crate) fn at<R>(
         &self,
-        place: Place,
-        look: impl FnOnce(&Row<'_>) -> R,
+        place: RowLocation,
+        look: impl FnOnce(&RevisionRow<'_>) -> R,
     ) -> Result<R, HistoryError> {
-        match self.leaves.as_ref().and_then(Leaves::inline) {
+        match self.leaves.as_ref().and_then(BucketLeaves::inline) {
             Some(page) => Ok(look(&self.row(page, place.element)?)),
             None => {
                 let page = self.tx.tree_page(place.page)?;
@@ -398,9 +404,9 @@ impl History<'_> {
         }
     }
 
-    /// Returns the leaf that a [`Place`] names.
+    /// Returns the leaf that a [`RowLocation`] names.
     pub(crate) fn leaf(&self, id: Pgid) -> Result<Page<'_>, bolt::Error> {
-        let inline = self.leaves.as_ref().and_then(Leaves::inline);
+        let inline = self.leaves.as_ref().and_then(BucketLeaves::inline);
         inline.map_or_else(|| self.tx.tree_page(id), |page| Ok(page.clone()))
     }
 

@@ -2,9 +2,9 @@
 
 use std::hash::RandomState;
 
-use super::history::{HistoryError, Row, read_row};
+use super::history::{HistoryError, RevisionRow, read_row};
 use super::leaves::sum_page;
-use super::row_table::{Chunk, Fingerprint, RowTable};
+use super::row_table::{Fingerprint, LeafChunk, RowTable};
 use crate::base::os::parallel;
 use crate::format::bolt::{Page, Tx};
 use crate::format::mvcc::Checksum;
@@ -28,14 +28,14 @@ pub(super) struct RowFacts {
     has_empty_key: bool,
 }
 
-pub(super) type KeyChunk = Chunk<Checksum, RowFacts, HistoryError>;
+pub(super) type KeyChunk = LeafChunk<Checksum, RowFacts, HistoryError>;
 
 pub(super) fn add_leaf(chunk: &mut KeyChunk, tx: &Tx<'_>, page: &Page<'_>, seed: &RandomState) {
     chunk.add(page, |rows| {
         let mut checksum = Checksum::default();
         sum_page(tx, page, &mut checksum, |_| false)?;
         for element in 0..page.count() {
-            let Row { bucket_key: row, kv, .. } = read_row(tx, page, element)?;
+            let RevisionRow { bucket_key: row, kv, .. } = read_row(tx, page, element)?;
             rows.push(RowFacts {
                 key: Fingerprint::new(seed, kv.key),
                 is_tombstone: row.tombstone,

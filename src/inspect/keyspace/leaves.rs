@@ -9,14 +9,14 @@ use crate::format::mvcc::Checksum;
 
 /// The leaf pages of one bucket, divided into parts that can be read independently.
 #[derive(Debug)]
-pub(crate) struct Leaves<'i> {
+pub(crate) struct BucketLeaves<'i> {
     tx: Tx<'i>,
     parts: Parts<'i>,
     /// The only page of an inline bucket.
     inline: Option<Page<'i>>,
 }
 
-impl<'i> Leaves<'i> {
+impl<'i> BucketLeaves<'i> {
     pub(crate) fn of(bucket: &Bucket<'i>) -> Result<Self, bolt::Error> {
         let inline = match bucket.root() {
             Root::Inline(page) => Some(page.clone()),
@@ -50,7 +50,7 @@ impl<'i> Leaves<'i> {
         }
     }
 
-    /// Like [`Leaves::pages`], but in reverse order.
+    /// Like [`BucketLeaves::pages`], but in reverse order.
     pub(crate) fn pages_back<E: From<bolt::Error>>(
         &self,
         part: usize,
@@ -228,7 +228,7 @@ pub(crate) fn bucket_in<'i>(
 /// Scans all of `parent` to verify that `key` is absent. The scan looks for a nested bucket if
 /// `bucket` is true, and for a plain key otherwise.
 pub(crate) fn absent(parent: &Bucket<'_>, key: &[u8], bucket: bool) -> Result<(), bolt::Error> {
-    let leaves = Leaves::of(parent)?;
+    let leaves = BucketLeaves::of(parent)?;
     leaves.in_order(|page| {
         for element in 0..page.count() {
             let wrong = |fault: Fault| leaves.tx.reader().corrupt(page.offset(), page.id(), &fault);

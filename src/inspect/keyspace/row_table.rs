@@ -1,7 +1,7 @@
 //! Holds a few facts about every row of the `key` bucket, so that the file is read only once.
 //!
-//! A scan in [file order](crate::format::bolt::Parts::in_file_order) adds each leaf to a [`Chunk`]. A
-//! [`RowTable`] then presents the leaves in revision order.
+//! A scan in [file order](crate::format::bolt::Parts::in_file_order) adds each leaf to a
+//! [`LeafChunk`]. A [`RowTable`] then presents the leaves in revision order.
 //!
 //! The table identifies keys by [`Fingerprint`], because a comparison of the keys themselves would
 //! need random reads of the file.
@@ -11,7 +11,7 @@ use std::hash::{BuildHasher as _, Hasher as _, RandomState};
 use std::ops::Range;
 
 use crate::format::bolt::Page;
-use crate::format::mvcc::{KeySet, Revision, RowKey};
+use crate::format::mvcc::{KeyLocationSet, Revision, RowKey};
 
 /// A key set starts with room for one key per row, up to this many. Most rows may be old revisions.
 const MAX_RESERVED_KEYS: usize = 4 << 20;
@@ -41,7 +41,7 @@ impl Fingerprint {
         (usize::from(self.0[8]) * parts) >> 8
     }
 
-    /// Returns the hash for a [`KeySet`].
+    /// Returns the hash for a [`KeyLocationSet`].
     #[inline]
     pub(crate) fn hash(self) -> u64 {
         let [hash @ .., _, _, _, _] = self.0;
@@ -59,19 +59,19 @@ pub(crate) struct Leaf<L> {
 }
 
 /// The leaves of one piece of the file. `T` holds the caller's facts about a row, or a part of them.
-pub(crate) struct Chunk<L, T, E> {
+pub(crate) struct LeafChunk<L, T, E> {
     leaves: Vec<Leaf<L>>,
     items: Vec<T>,
     error: Option<E>,
 }
 
-impl<L, T, E> Default for Chunk<L, T, E> {
+impl<L, T, E> Default for LeafChunk<L, T, E> {
     fn default() -> Self {
         Self { leaves: Vec::new(), items: Vec::new(), error: None }
     }
 }
 
-impl<L, T, E> Chunk<L, T, E> {
+impl<L, T, E> LeafChunk<L, T, E> {
     /// Adds a leaf. `read` appends the items of its rows, and must fail on an invalid row key.
     pub(crate) fn add(&mut self, page: &Page<'_>, read: impl FnOnce(&mut Vec<T>) -> Result<L, E>) {
         if self.error.is_some() || page.count() == 0 {
@@ -100,7 +100,7 @@ pub(crate) struct RowTable<L, T> {
 
 impl<L, T> RowTable<L, T> {
     /// Joins the chunks of a scan, or returns the first error that one of them has met.
-    pub(crate) fn new<E>(scanned: Vec<Chunk<L, T, E>>) -> Result<Self, E> {
+    pub(crate) fn new<E>(scanned: Vec<LeafChunk<L, T, E>>) -> Result<Self, E> {
         let mut leaves = Vec::with_capacity(scanned.iter().map(|chunk| chunk.leaves.len()).sum());
         let mut chunks = Vec::new();
         for mut chunk in scanned {
@@ -156,8 +156,10 @@ impl<L, T> RowTable<L, T> {
         mut visit: impl FnMut(&T, Option<u64>),
     ) {
         let row_count: usize = self.chunks.iter().map(Vec::len).sum();
-        let mut keys =
-            KeySet::with_capacity(self.location_limit(), row_count.min(MAX_RESERVED_KEYS) / parts);
+        let mut keys = KeyLocationSet::with_capacity(
+            self.location_limit(),
+            row_count.min(MAX_RESERVED_KEYS) / parts,
+        );
         let mut indexes = Vec::new();
         let mut hashes = Vec::new();
         for leaf in self.leaves.iter().rev() {

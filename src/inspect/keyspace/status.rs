@@ -3,9 +3,9 @@
 use std::hash::RandomState;
 use std::path::PathBuf;
 
-use super::history::{History, HistoryError, read_meta};
+use super::history::{HistoryError, KeyBucket, read_meta};
 use super::key_count::{add_leaf, count_keys};
-use super::leaves::Leaves;
+use super::leaves::BucketLeaves;
 use crate::base::os::parallel;
 use crate::format::bolt::check::{Finding, Problem, check_and_scan};
 use crate::format::mvcc::Checksum;
@@ -101,7 +101,7 @@ fn summarize(
         buckets.push((name, bucket));
         root.forward()?;
     }
-    let history = History::open(tx)?;
+    let history = KeyBucket::open(tx)?;
     let keys =
         count_keys(chunks.unwrap_or_default()).map_err(|error| history.first_fault(error))?;
     let mut sum = Checksum::default();
@@ -110,7 +110,7 @@ fn summarize(
         if name == key_bucket {
             sum = sum.then(keys.checksum);
         } else {
-            let leaves = Leaves::of(bucket)?;
+            let leaves = BucketLeaves::of(bucket)?;
             let parts = parallel::in_ranges(leaves.len(), |range| leaves.sum(range))?;
             sum = parts.into_iter().fold(sum, Checksum::then);
         }

@@ -5,8 +5,8 @@ use std::path::{Path, PathBuf};
 
 use super::source::LIST_ATTEMPTS;
 use super::{
-    Found, Listing, Log, OpenError, Position, ReadAllError, Snap, SnapError, SnapshotRecord,
-    Source, Start, Summary, Superseded, Verdict, expects_snap_files, find_snapshot,
+    Found, Listing, Log, OpenError, Position, ReadAllError, Snap, SnapError, SnapshotRecord, Start,
+    Summary, Superseded, WalLocation, WalVerdict, expects_snap_files, find_snapshot,
 };
 
 /// Where the caller wants the entries to start.
@@ -21,16 +21,16 @@ pub(crate) enum After<'a> {
 
 /// Whose rules decide which logs can be read.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Rules {
+pub(crate) enum ReadRules {
     EtcdDumpLogs,
     Native,
 }
 
 /// Something that happened on the way to the entries, and that the user should know.
 #[derive(Debug)]
-pub(crate) enum Step {
+pub(crate) enum OpeningStep {
     /// The scan from the first segment failed, so the entries start after the newest snapshot.
-    FellBack(LogError),
+    FellBack(EntriesError),
     /// The `snap` directory has these unusable files.
     SearchedSnapFiles(Found),
     /// The starting snapshot has this index, and no `.snap` file.
@@ -45,7 +45,7 @@ pub(crate) enum Step {
 
 /// Why the entries cannot be read.
 #[derive(Debug)]
-pub(crate) enum LogError {
+pub(crate) enum EntriesError {
     SnapFolder {
         folder: PathBuf,
         source: io::Error,
@@ -70,7 +70,7 @@ pub(crate) enum LogError {
     },
 }
 
-impl From<OpenError> for LogError {
+impl From<OpenError> for EntriesError {
     fn from(error: OpenError) -> Self {
         Self::Open(error)
     }
@@ -78,7 +78,7 @@ impl From<OpenError> for LogError {
 
 /// A log that was opened at its start and scanned once.
 #[derive(Debug)]
-pub(crate) struct Entries {
+pub(crate) struct WalEntries {
     pub(crate) snapshot: Option<SnapshotRecord>,
     pub(crate) log: Log,
     pub(crate) summary: Summary,
@@ -86,14 +86,14 @@ pub(crate) struct Entries {
     whole: Option<Log>,
 }
 
-impl Entries {
+impl WalEntries {
     /// Opens the entries `after` a point. `steps` is filled even if that fails.
     pub(crate) fn open(
-        source: Source<'_>,
+        source: WalLocation<'_>,
         after: After<'_>,
-        rules: Rules,
-        steps: &mut Vec<Step>,
-    ) -> Result<Self, LogError> {
+        rules: ReadRules,
+        steps: &mut Vec<OpeningStep>,
+    ) -> Result<Self, EntriesError> {
         let mut search = Search { source, rules, steps };
         if source.is_segment {
             let index = if let After::Index(index) = after { index } else { 0 };
@@ -112,7 +112,7 @@ impl Entries {
     }
 
     /// Judges the segments that the caller asked for.
-    pub(crate) fn verdict(&self) -> Verdict {
+    pub(crate) fn verdict(&self) -> WalVerdict {
         self.whole.as_ref().unwrap_or(&self.log).verdict()
     }
 
@@ -135,27 +135,27 @@ impl Entries {
 }
 
 struct Search<'a> {
-    source: Source<'a>,
-    rules: Rules,
-    steps: &'a mut Vec<Step>,
+    source: WalLocation<'a>,
+    rules: ReadRules,
+    steps: &'a mut Vec<OpeningStep>,
 }
 
 impl Search<'_> {
     /// Reads one segment from its first entry, because the file may have been renamed.
-    fn in_segment(&mut self, index: u64) -> Result<Entries, LogError> {
+    fn in_segment(&mut self, index: u64) -> Result<WalEntries, EntriesError> {
         let log = self.open(|_| u64::MAX)?;
         let (first, lowest) = log.first_and_lowest_index().unwrap_or_default();
         let start = first.saturating_sub(1).max(index);
         let summary = log.summarize_across(start).map_err(|error| read_error(&log, error))?;
-        self.steps.push(Step::StartsAfterIndex(start));
+        self.steps.push(OpeningStep::StartsAfterIndex(start));
         if lowest < first {
-            self.steps.push(Step::Rewrites(lowest));
+            self.steps.push(OpeningStep::Rewrites(lowest));
         }
-        Ok(Entries::of(log, summary))
+        Ok(WalEntries::of(log, summary))
     }
 
     /// Reads the whole log, or as much of its end as the damage allows.
-    fn everywhere(&mut self) -> Result<Entries, LogError> {
+    fn everywhere(&mut self) -> Result<WalEntries, EntriesError> {
         let whole = self.scan_from_first_segment();
         let cause = match whole {
             Err(error) if self.source.snap.is_none() => return Err(error),
@@ -163,30 +163,30 @@ impl Search<'_> {
             Ok((start, mut entries)) => match self.break_to_skip(&mut entries) {
                 Some(error) => error,
                 None => {
-                    self.steps.push(Step::Ignored(entries.log.ignored.clone()));
-                    self.steps.push(Step::StartsAfterIndex(start));
+                    self.steps.push(OpeningStep::Ignored(entries.log.ignored.clone()));
+                    self.steps.push(OpeningStep::StartsAfterIndex(start));
                     return Ok(entries);
                 }
             },
         };
-        self.steps.push(Step::FellBack(cause));
+        self.steps.push(OpeningStep::FellBack(cause));
         let entries = self.after_newest_snapshot()?;
-        Ok(Entries { whole: Some(self.source.open_all()?), ..entries })
+        Ok(WalEntries { whole: Some(self.source.open_all()?), ..entries })
     }
 
     /// Also returns the index before the first segment.
-    fn scan_from_first_segment(&self) -> Result<(u64, Entries), LogError> {
+    fn scan_from_first_segment(&self) -> Result<(u64, WalEntries), EntriesError> {
         let log =
             self.open(|listing| listing.segments.first().map_or(0, |(name, _)| name.index))?;
         // A segment's name holds the index of its first entry.
         let first = log.wal.segments().first().map_or(0, |segment| segment.name.index);
         let start = first.saturating_sub(1);
         let summary = log.summarize_across(start).map_err(|error| read_error(&log, error))?;
-        Ok((start, Entries::of(log, summary)))
+        Ok((start, WalEntries::of(log, summary)))
     }
 
     /// Takes the break that ended a scan early, if a scan from the newest snapshot gets past it.
-    fn break_to_skip(&self, entries: &mut Entries) -> Option<LogError> {
+    fn break_to_skip(&self, entries: &mut WalEntries) -> Option<EntriesError> {
         if !entries.stops_early() || self.source.snap.is_none() {
             return None;
         }
@@ -195,62 +195,62 @@ impl Search<'_> {
         Some(read_error(&entries.log, ReadAllError::Break(entries.summary.torn.take()?)))
     }
 
-    fn after_newest_snapshot(&mut self) -> Result<Entries, LogError> {
+    fn after_newest_snapshot(&mut self) -> Result<WalEntries, EntriesError> {
         let mut snapshot = None;
         if let Some(folder) = self.source.snap {
             let mut found = find_snapshot(folder)
-                .map_err(|source| LogError::SnapFolder { folder: folder.to_owned(), source })?;
+                .map_err(|source| EntriesError::SnapFolder { folder: folder.to_owned(), source })?;
             snapshot = found.snapshot.take().map(record_of);
-            self.steps.push(Step::SearchedSnapFiles(found));
+            self.steps.push(OpeningStep::SearchedSnapFiles(found));
         }
         let mut entries = self.scan_after(snapshot.as_ref());
         if entries.is_err()
             && let Some(record) = self.snapshot_without_file(snapshot.as_ref())
         {
-            self.steps.push(Step::NoSnapFile(record.index));
+            self.steps.push(OpeningStep::NoSnapFile(record.index));
             entries = self.scan_after(Some(&record));
             snapshot = Some(record);
         }
-        self.announce(Step::StartsAfterSnapshot(snapshot))?;
+        self.announce(OpeningStep::StartsAfterSnapshot(snapshot))?;
         entries
     }
 
-    fn after_snap_file(&mut self, path: &Path) -> Result<Entries, LogError> {
-        let snapshot = record_of(Snap::read(path).map_err(LogError::Snap)?);
+    fn after_snap_file(&mut self, path: &Path) -> Result<WalEntries, EntriesError> {
+        let snapshot = record_of(Snap::read(path).map_err(EntriesError::Snap)?);
         let entries = self.scan_after(Some(&snapshot));
-        self.announce(Step::StartsAfterSnapshot(Some(snapshot)))?;
+        self.announce(OpeningStep::StartsAfterSnapshot(Some(snapshot)))?;
         entries
     }
 
-    fn after_index(&mut self, index: u64) -> Result<Entries, LogError> {
-        self.announce(Step::StartsAfterIndex(index))?;
+    fn after_index(&mut self, index: u64) -> Result<WalEntries, EntriesError> {
+        self.announce(OpeningStep::StartsAfterIndex(index))?;
         // The entries after the index may start a new segment. etcd-dump-logs also requires the
         // segment that holds the index itself.
-        let first_needed = index.saturating_add((self.rules == Rules::Native).into());
+        let first_needed = index.saturating_add((self.rules == ReadRules::Native).into());
         let log = match self.open(|_| first_needed) {
             Err(OpenError::NotFound { folder, .. }) => {
                 let first = self.source.list()?.segments.first().map_or(0, |(name, _)| name.index);
-                return Err(LogError::Before { folder, index, first });
+                return Err(EntriesError::Before { folder, index, first });
             }
             log => log?,
         };
         let summary = match self.rules {
-            Rules::Native => log.summarize_across(index),
+            ReadRules::Native => log.summarize_across(index),
             // A snapshot record at this index must have term 0.
-            Rules::EtcdDumpLogs => log.summarize(Start { index, term: 0 }),
+            ReadRules::EtcdDumpLogs => log.summarize(Start { index, term: 0 }),
         };
         let summary = summary.map_err(|error| read_error(&log, error))?;
-        Ok(Entries::of(log, summary))
+        Ok(WalEntries::of(log, summary))
     }
 
     /// Records the start before any error of the scan, as etcd-dump-logs prints them.
-    fn announce(&mut self, start: Step) -> Result<(), OpenError> {
+    fn announce(&mut self, start: OpeningStep) -> Result<(), OpenError> {
         self.steps.push(start);
-        self.steps.push(Step::Ignored(Log::ignored(&self.source.list()?)));
+        self.steps.push(OpeningStep::Ignored(Log::ignored(&self.source.list()?)));
         Ok(())
     }
 
-    fn scan_after(&self, snapshot: Option<&SnapshotRecord>) -> Result<Entries, LogError> {
+    fn scan_after(&self, snapshot: Option<&SnapshotRecord>) -> Result<WalEntries, EntriesError> {
         let start = snapshot
             .map_or(Start::default(), |record| Start { index: record.index, term: record.term });
         let log = self.open(|_| start.index)?;
@@ -261,9 +261,9 @@ impl Search<'_> {
             let folder = self.source.wal.to_owned();
             let index = start.index;
             let why = log.survey().findings.first().map(ToString::to_string);
-            return Err(LogError::StartNotFound { folder, index, why });
+            return Err(EntriesError::StartNotFound { folder, index, why });
         }
-        Ok(Entries { snapshot: snapshot.cloned(), ..Entries::of(log, summary) })
+        Ok(WalEntries { snapshot: snapshot.cloned(), ..WalEntries::of(log, summary) })
     }
 
     /// Returns the WAL's last snapshot record, if it is newer than `file` and needs no `.snap` file.
@@ -279,7 +279,7 @@ impl Search<'_> {
     fn open(&self, first_needed: impl Fn(&Listing) -> u64) -> Result<Log, OpenError> {
         let open =
             |listing: &Listing| Log::open(listing, first_needed(listing), self.source.no_mmap);
-        if self.rules == Rules::EtcdDumpLogs {
+        if self.rules == ReadRules::EtcdDumpLogs {
             return open(&self.source.list()?);
         }
         let member_files = self.source.member_files();
@@ -301,6 +301,6 @@ fn record_of(snap: Snap) -> SnapshotRecord {
     SnapshotRecord { index: snap.index, term: snap.term, conf_state: Some(snap.conf_state) }
 }
 
-fn read_error(log: &Log, error: ReadAllError) -> LogError {
-    LogError::Read { file: log.file(error.position()).to_owned(), error }
+fn read_error(log: &Log, error: ReadAllError) -> EntriesError {
+    EntriesError::Read { file: log.file(error.position()).to_owned(), error }
 }

@@ -1,7 +1,7 @@
 //! Lists the frames of each segment, and the bytes that follow them.
 
 use super::{BreakKind, Log, Position, Record, RecordKind};
-use crate::format::wal::{Cursor, Frame};
+use crate::format::wal::{Cursor, FrameLength};
 
 /// The result of comparing a record's CRC with the running checksum.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -17,7 +17,7 @@ pub(crate) enum CrcCheck {
 #[derive(Debug)]
 pub(crate) struct StoredFrame<'a> {
     pub(crate) at: Position,
-    pub(crate) size: Frame,
+    pub(crate) size: FrameLength,
     /// `None` if the frame holds no valid record.
     pub(crate) record: Option<Record<'a>>,
     pub(crate) check: CrcCheck,

@@ -13,7 +13,7 @@ pub(super) const LIST_ATTEMPTS: usize = 3;
 
 /// Where a WAL is stored.
 #[derive(Debug, Clone, Copy)]
-pub(crate) struct Source<'a> {
+pub(crate) struct WalLocation<'a> {
     /// The WAL directory, or one segment.
     pub(crate) wal: &'a Path,
     pub(crate) is_segment: bool,
@@ -22,7 +22,7 @@ pub(crate) struct Source<'a> {
     pub(crate) no_mmap: bool,
 }
 
-impl Source<'_> {
+impl WalLocation<'_> {
     pub(super) fn list(self) -> Result<Listing, OpenError> {
         if self.is_segment { Ok(Log::list_segment(self.wal)) } else { Log::list(self.wal) }
     }

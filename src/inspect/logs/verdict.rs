@@ -7,7 +7,7 @@ use crate::format::wal;
 
 /// The condition of a log, from best to worst.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) enum Health {
+pub(crate) enum WalHealth {
     Sound,
     /// A crash interrupted the last write, and nothing else is wrong.
     Torn,
@@ -18,7 +18,7 @@ pub(crate) enum Health {
 
 /// Everything that is wrong with the open segments.
 #[derive(Debug)]
-pub(crate) struct Verdict {
+pub(crate) struct WalVerdict {
     pub(crate) report: Report,
     pub(crate) end: Option<EndProblem>,
     /// The segment that `end` concerns.
@@ -27,7 +27,7 @@ pub(crate) struct Verdict {
 
 impl Log {
     /// Checks the records, and compares their end with the member's other files.
-    pub(crate) fn verdict(&self) -> Verdict {
+    pub(crate) fn verdict(&self) -> WalVerdict {
         let mut report = wal::check(&self.wal);
         if self.extent != Extent::Whole {
             allow_for_earlier_segments(&mut report);
@@ -41,7 +41,7 @@ impl Log {
             }
         };
         let last_file = self.wal.segments().last().map(|last| last.path().to_owned());
-        Verdict { report, end, last_file: last_file.unwrap_or_default() }
+        WalVerdict { report, end, last_file: last_file.unwrap_or_default() }
     }
 }
 
@@ -55,15 +55,15 @@ pub(super) fn allow_for_earlier_segments(report: &mut Report) {
     });
 }
 
-impl Verdict {
-    pub(crate) fn health(&self) -> Health {
+impl WalVerdict {
+    pub(crate) fn health(&self) -> WalHealth {
         if self.damaged_places() > 0 {
-            return Health::Damaged;
+            return WalHealth::Damaged;
         }
         match self.end {
-            Some(_) => Health::Unknown,
-            None if self.report.findings.is_empty() => Health::Sound,
-            None => Health::Torn,
+            Some(_) => WalHealth::Unknown,
+            None if self.report.findings.is_empty() => WalHealth::Sound,
+            None => WalHealth::Torn,
         }
     }
 

@@ -11,7 +11,7 @@
 use std::os::unix::fs::MetadataExt as _;
 use std::path::{Path, PathBuf};
 
-use super::findings::{Cause, Findings};
+use super::findings::{FindingCause, Findings};
 use super::run::is_missing;
 use super::single_file::read_snap;
 use super::voters::{self, Sources};
@@ -184,7 +184,7 @@ impl DirectoryCheck<'_> {
             Ok(files) => files,
             Err(error) if error.kind() == std::io::ErrorKind::NotFound => {
                 let what = "the directory is missing".into();
-                self.findings.damaged(Cause::SnapFile, folder, what);
+                self.findings.damaged(FindingCause::SnapFile, folder, what);
                 return found;
             }
             Err(error) => {
@@ -275,7 +275,7 @@ impl DirectoryCheck<'_> {
                 }
             };
             let place = first.map_or(Place::UNKNOWN, Place::from);
-            self.findings.add(severity, Cause::ReceivedDatabase, file, place, what);
+            self.findings.add(severity, FindingCause::ReceivedDatabase, file, place, what);
         }
     }
 
@@ -296,11 +296,11 @@ impl DirectoryCheck<'_> {
                 let what = "no WAL segments found, so etcd would start a new WAL with this \
                      database; if the WAL is stored elsewhere, pass --wal-dir"
                     .into();
-                self.findings.damaged(Cause::WalMissing, folder, what);
+                self.findings.damaged(FindingCause::WalMissing, folder, what);
                 return None;
             }
             Err(error) => {
-                self.findings.damaged(Cause::WalMissing, folder, error.to_string());
+                self.findings.damaged(FindingCause::WalMissing, folder, error.to_string());
                 return None;
             }
         };
@@ -313,7 +313,7 @@ impl DirectoryCheck<'_> {
                 None
             }
             Err(error) => {
-                self.findings.damaged(Cause::WalMissing, folder, error.to_string());
+                self.findings.damaged(FindingCause::WalMissing, folder, error.to_string());
                 None
             }
         }
@@ -330,7 +330,7 @@ impl DirectoryCheck<'_> {
                  directory with --wal-dir",
             )
         };
-        self.findings.add(severity, Cause::WalMissing, folder, None, what.into());
+        self.findings.add(severity, FindingCause::WalMissing, folder, None, what.into());
     }
 
     /// A WAL that the running server has not locked can be an old copy, and need not fit the database.
@@ -338,12 +338,21 @@ impl DirectoryCheck<'_> {
         let count = self.findings.0.len();
         self.findings.0.retain(|finding| {
             finding.severity != Severity::Damaged
-                || !matches!(finding.cause, Cause::IndexBeyondWal(_) | Cause::OtherCluster)
+                || !matches!(
+                    finding.cause,
+                    FindingCause::IndexBeyondWal(_) | FindingCause::OtherCluster
+                )
         });
         if self.findings.0.len() < count {
             let what = "this WAL does not fit the database, and the running server has not locked \
                  it; pass the server's WAL directory with --wal-dir";
-            self.findings.add(Severity::Unread, Cause::WalMissing, folder, None, what.into());
+            self.findings.add(
+                Severity::Unread,
+                FindingCause::WalMissing,
+                folder,
+                None,
+                what.into(),
+            );
         }
     }
 
@@ -357,7 +366,7 @@ impl DirectoryCheck<'_> {
             let severity =
                 if is_io_error(finding) { Severity::Unread } else { finding.severity.into() };
             facts.exact &= severity < Severity::Unread;
-            let cause = Cause::Wal(finding.fault.clone());
+            let cause = FindingCause::Wal(finding.fault.clone());
             self.findings.add(severity, cause, &finding.file, finding, finding.fault.to_string());
         }
         (report, facts)
@@ -387,7 +396,7 @@ impl DirectoryCheck<'_> {
                  it",
                 record.index
             );
-            self.findings.add(Severity::Note, Cause::Other, &file, Some(byte), what);
+            self.findings.add(Severity::Note, FindingCause::Other, &file, Some(byte), what);
         }
         for snap in &snaps.sound {
             let (index, term) = (snap.index, snap.term);
@@ -399,7 +408,7 @@ impl DirectoryCheck<'_> {
                     "the snapshot at index {index} has term {term}, but its WAL record has term {}",
                     record.term
                 );
-                self.findings.damaged(Cause::SnapFile, &snap.file, what);
+                self.findings.damaged(FindingCause::SnapFile, &snap.file, what);
             } else if record.is_none() && report.first_index.is_some_and(|first| index >= first) {
                 // Report a missing record only within the WAL's range, because the record of an
                 // older snapshot may have been purged with its segment.
@@ -427,7 +436,7 @@ impl DirectoryCheck<'_> {
                 applied.map_or("none", |_| "0"),
                 database.revisions
             );
-            self.findings.damaged(Cause::IndexMissing, &db, what);
+            self.findings.damaged(FindingCause::IndexMissing, &db, what);
         }
         let terms = report.hard_state.as_ref().map_or(0, |state| state.term());
         let terms = terms.max(report.last.map_or(0, |(_, term)| term));
@@ -441,7 +450,7 @@ impl DirectoryCheck<'_> {
             let what = format!(
                 "bucket meta: term {term} is greater than the last term in the WAL, {terms}"
             );
-            self.findings.damaged(Cause::Inconsistent(Bucket::Meta), &db, what);
+            self.findings.damaged(FindingCause::Inconsistent(Bucket::Meta), &db, what);
         }
         if report.hard_state.is_none() && facts.exact && applied.unwrap_or(0) > facts.snapshot_index
         {
@@ -451,7 +460,7 @@ impl DirectoryCheck<'_> {
                 applied.unwrap_or(0)
             );
             let file = self.segments.last().map_or(directory.wal(), PathBuf::as_path).to_owned();
-            self.findings.damaged(Cause::NoHardState, &file, what);
+            self.findings.damaged(FindingCause::NoHardState, &file, what);
         }
     }
 
@@ -463,9 +472,9 @@ impl DirectoryCheck<'_> {
         let severity = if problem.is_certain() { Severity::Damaged } else { Severity::Unread };
         let (cause, file) = match problem {
             EndProblem::BehindDatabase { applied, last, .. } => {
-                (Cause::IndexBeyondWal(applied - last), &self.database_file)
+                (FindingCause::IndexBeyondWal(applied - last), &self.database_file)
             }
-            _ => (Cause::WalEnd, self.segments.last().unwrap_or(&self.database_file)),
+            _ => (FindingCause::WalEnd, self.segments.last().unwrap_or(&self.database_file)),
         };
         self.findings.add(severity, cause, file, None, problem.to_string());
     }
@@ -502,7 +511,13 @@ impl DirectoryCheck<'_> {
                  no {snapshot:016x}.snap.db to replace the database{before}",
                 applied.map_or("(none)".to_owned(), |index| index.to_string()),
             );
-            self.findings.add(severity, Cause::IndexBelowSnapshot, &self.database_file, None, what);
+            self.findings.add(
+                severity,
+                FindingCause::IndexBelowSnapshot,
+                &self.database_file,
+                None,
+                what,
+            );
         }
         let Some(first) = facts.whole_from else { return };
         if first <= start.saturating_add(1) {
@@ -525,7 +540,7 @@ impl DirectoryCheck<'_> {
             format!("a snapshot from the leader replaced the entries up to {last}: {from}")
         };
         let file = self.segments.first().map_or(directory.wal(), PathBuf::as_path).to_owned();
-        self.findings.damaged(Cause::WalStartsLate, &file, what);
+        self.findings.damaged(FindingCause::WalStartsLate, &file, what);
     }
 
     /// Checks that the database lists the member that wrote the WAL. Returns false if the voter
@@ -538,7 +553,7 @@ impl DirectoryCheck<'_> {
                 let what =
                     "the WAL has no metadata record, so its member and cluster IDs are unknown"
                         .into();
-                self.findings.damaged(Cause::NoWalMetadata, wal, what);
+                self.findings.damaged(FindingCause::NoWalMetadata, wal, what);
             }
             return false;
         };
@@ -553,7 +568,7 @@ impl DirectoryCheck<'_> {
         let ids = ids.join(", ");
         if database.removed.contains(&id) {
             let what = format!("this member ({id:x}) was removed from the cluster");
-            self.findings.add(Severity::Note, Cause::MemberRemoved, &db, None, what);
+            self.findings.add(Severity::Note, FindingCause::MemberRemoved, &db, None, what);
         } else {
             // A restore with etcd 3.4 leaves the old cluster's members in the database, so the
             // mismatch is only a note for a 3.4 database.
@@ -564,7 +579,7 @@ impl DirectoryCheck<'_> {
                  database and the WAL come from different clusters",
                 metadata.cluster_id
             );
-            self.findings.add(severity, Cause::OtherCluster, &db, None, what);
+            self.findings.add(severity, FindingCause::OtherCluster, &db, None, what);
         }
         false
     }
@@ -604,13 +619,13 @@ mod tests {
     use std::borrow::Cow;
 
     use super::*;
-    use crate::base::disk::{Image, Memory};
+    use crate::base::disk::{Image, MemoryImage};
     use crate::format::schema::Member;
     use crate::format::wal::{Segment, SegmentName};
 
     /// A file in which every read past `end` fails.
     struct Failing {
-        file: Memory,
+        file: MemoryImage,
         end: u64,
     }
 
@@ -647,7 +662,7 @@ mod tests {
             ..DatabaseFacts::default()
         };
         for end in [0, 4096, 90_000] {
-            let file = Memory { name: "0.wal".into(), content: content.clone() };
+            let file = MemoryImage { name: "0.wal".into(), content: content.clone() };
             let segment = Segment::new(name, Box::new(Failing { file, end }));
             let mut findings = Findings::default();
             let mut walk = DirectoryCheck {
@@ -664,7 +679,7 @@ mod tests {
                 at + 8 + usize::try_from(length).unwrap() + usize::from(padding)
             };
             let file =
-                Memory { name: "1.wal".into(), content: content[..frame(frame(0))].to_vec() };
+                MemoryImage { name: "1.wal".into(), content: content[..frame(frame(0))].to_vec() };
             let next = Segment::new(SegmentName { sequence: 1, index: 719 }, Box::new(file));
             let wal = Wal::new(vec![segment, next]);
             let (report, facts) = walk.log(&wal, wal::check(&wal));

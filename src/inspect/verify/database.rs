@@ -3,12 +3,12 @@
 use std::cmp::Ordering;
 use std::hash::RandomState;
 
-use super::findings::{Cause, Findings};
+use super::findings::{FindingCause, Findings};
 use super::rows::{Find, Rows};
 use super::{DatabaseFacts, Kind, Place, Severity, VerifyError, key_scan};
 use crate::base::disk::Image;
 use crate::base::os::parallel;
-use crate::base::release::{READABLE, Support};
+use crate::base::release::{READABLE, VersionSupport};
 use crate::format::bolt::check::{self, Problem};
 use crate::format::bolt::{self, MetaFault, Reader};
 use crate::format::mvcc::RowKey;
@@ -26,7 +26,7 @@ pub(super) fn check(
     let (hash_problem, facts) =
         parallel::join(|| check_hash(image, kind, trailer), || check_content(image, &mut content));
     if let Some((byte, what)) = hash_problem? {
-        findings.add(Severity::Damaged, Cause::SnapshotHash, image.path(), Some(byte), what);
+        findings.add(Severity::Damaged, FindingCause::SnapshotHash, image.path(), Some(byte), what);
     }
     findings.0.append(&mut content.0);
     Ok(DatabaseFacts { trailer, ..facts? })
@@ -79,7 +79,7 @@ fn check_content(image: &dyn Image, findings: &mut Findings) -> Result<DatabaseF
         })
         .map_err(OpenError::from)?;
     for finding in &structure.findings {
-        let cause = Cause::Structure(finding.wrong.clone());
+        let cause = FindingCause::Structure(finding.wrong.clone());
         find(Severity::Damaged, cause, finding.into(), check::WithoutByte(finding).to_string());
     }
     let mut facts = DatabaseFacts {
@@ -175,21 +175,26 @@ fn check_compaction(meta: &Meta, last_revision: Option<i64>, find: &mut Find<'_>
                 show(scheduled),
                 show(last_revision)
             );
-            find(Severity::Damaged, Cause::Inconsistent(Bucket::Meta), Place::UNKNOWN, what);
+            find(Severity::Damaged, FindingCause::Inconsistent(Bucket::Meta), Place::UNKNOWN, what);
         }
         Ordering::Less => {
             let what = format!(
                 "bucket meta: the compaction at revision {} is not finished; a server resumes it",
                 show(scheduled)
             );
-            find(Severity::Note, Cause::Other, Place::UNKNOWN, what);
+            find(Severity::Note, FindingCause::Other, Place::UNKNOWN, what);
         }
     }
 }
 
 fn check_lost_rows(rows: &Rows<'_>, find: &mut Find<'_>) {
     for loss in rows.history.losses(&rows.meta) {
-        find(Severity::Damaged, Cause::Inconsistent(Bucket::Key), loss.byte.into(), loss.what);
+        find(
+            Severity::Damaged,
+            FindingCause::Inconsistent(Bucket::Key),
+            loss.byte.into(),
+            loss.what,
+        );
     }
 }
 
@@ -203,7 +208,7 @@ fn check_missing_buckets(rows: &Rows<'_>, find: &mut Find<'_>) {
         let vital = matches!(bucket, Bucket::Key | Bucket::Meta);
         let severity = if vital { Severity::Damaged } else { Severity::Note };
         let what = format!("bucket {} is missing", bucket.name());
-        find(severity, Cause::MissingBucket(bucket), Place::UNKNOWN, what);
+        find(severity, FindingCause::MissingBucket(bucket), Place::UNKNOWN, what);
     }
 }
 
@@ -211,20 +216,27 @@ fn note_unknown_buckets(rows: &Rows<'_>, find: &mut Find<'_>) {
     for (name, at) in &rows.unknown {
         let name = name.escape_ascii();
         let what = format!("unknown bucket \"{name}\": no version of etcd writes it");
-        find(Severity::Note, Cause::Other, Place::from(*at), what);
+        find(Severity::Note, FindingCause::Other, Place::from(*at), what);
     }
 }
 
 /// Describes a version that is not a known one.
-pub(super) fn version_problem(version: &Version, support: Support) -> Option<(Cause, String)> {
+pub(super) fn version_problem(
+    version: &Version,
+    support: VersionSupport,
+) -> Option<(FindingCause, String)> {
     let newest = READABLE.newest;
     let newer = format!("{version} is newer than any known version (3.{newest})");
     Some(match support {
-        Support::Known => return None,
-        Support::Unknown => (Cause::UnknownVersion, newer + ", so use a newer etcdkit"),
-        Support::Invalid if version.major > 3 => (Cause::Version, newer + ", so etcd rejects it"),
-        Support::Invalid => (
-            Cause::Version,
+        VersionSupport::Known => return None,
+        VersionSupport::Unknown => {
+            (FindingCause::UnknownVersion, newer + ", so use a newer etcdkit")
+        }
+        VersionSupport::Invalid if version.major > 3 => {
+            (FindingCause::Version, newer + ", so etcd rejects it")
+        }
+        VersionSupport::Invalid => (
+            FindingCause::Version,
             format!("{version} is not between 3.5 and 3.{newest}, so etcd rejects it"),
         ),
     })

@@ -11,7 +11,7 @@ use crate::format::wal::Fault;
 
 /// The kind of problem behind a [`Finding`].
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) enum Cause {
+pub(crate) enum FindingCause {
     DatabaseMissing,
     /// The SHA-256 of a saved snapshot is missing or wrong.
     SnapshotHash,
@@ -59,7 +59,7 @@ pub(crate) enum Cause {
     Other,
 }
 
-impl Cause {
+impl FindingCause {
     /// Returns whether a finding with the severity `Unread` is a doubt about readable files.
     pub(crate) fn is_doubt(&self) -> bool {
         matches!(self, Self::UnknownVersion | Self::WalEnd | Self::DiffersFromWal)
@@ -74,7 +74,7 @@ impl Findings {
     pub(super) fn add(
         &mut self,
         severity: Severity,
-        cause: Cause,
+        cause: FindingCause,
         file: &Path,
         place: impl Into<Place>,
         what: String,
@@ -85,39 +85,40 @@ impl Findings {
     }
 
     /// Adds damage that concerns a whole file.
-    pub(super) fn damaged(&mut self, cause: Cause, file: &Path, what: String) {
+    pub(super) fn damaged(&mut self, cause: FindingCause, file: &Path, what: String) {
         self.add(Severity::Damaged, cause, file, None, what);
     }
 
     /// Adds a note that concerns a whole file.
     pub(super) fn note(&mut self, file: &Path, what: String) {
-        self.add(Severity::Note, Cause::Other, file, None, what);
+        self.add(Severity::Note, FindingCause::Other, file, None, what);
     }
 
     /// If the data is from an unknown release, turns each finding about its content into a doubt.
     /// A wrong checksum or a broken page is damage in any release.
     pub(super) fn allow_for_unknown_version(&mut self) {
-        if !self.0.iter().any(|finding| finding.cause == Cause::UnknownVersion) {
+        if !self.0.iter().any(|finding| finding.cause == FindingCause::UnknownVersion) {
             return;
         }
         for finding in &mut self.0 {
             let is_physical = match finding.cause {
-                Cause::Wal(Fault::Request { .. } | Fault::Unserved { .. })
-                | Cause::Wal(Fault::EntryType { .. } | Fault::UnknownType { .. }) => false,
-                Cause::Wal(_) | Cause::WalMissing | Cause::SnapshotHash | Cause::Structure(_) => {
-                    true
-                }
+                FindingCause::Wal(Fault::Request { .. } | Fault::Unserved { .. })
+                | FindingCause::Wal(Fault::EntryType { .. } | Fault::UnknownType { .. }) => false,
+                FindingCause::Wal(_)
+                | FindingCause::WalMissing
+                | FindingCause::SnapshotHash
+                | FindingCause::Structure(_) => true,
                 _ => false,
             };
             if finding.severity == Severity::Damaged && !is_physical {
                 finding.severity = Severity::Unread;
-                finding.cause = Cause::UnknownVersion;
+                finding.cause = FindingCause::UnknownVersion;
             }
         }
     }
 
     /// Adds a finding for a file that could not be read.
     pub(super) fn unread(&mut self, file: &Path, reason: String) {
-        self.add(Severity::Unread, Cause::Other, file, None, reason);
+        self.add(Severity::Unread, FindingCause::Other, file, None, reason);
     }
 }

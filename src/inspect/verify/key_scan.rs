@@ -11,8 +11,8 @@ use std::hash::RandomState;
 use super::history::{History, Previous, is_revision_bump};
 use super::zeros::Zeros;
 use crate::format::bolt::Page;
-use crate::format::mvcc::{KeySet, KeyValue, Revision, RowKey};
-use crate::inspect::keyspace::row_table::{Chunk, Fingerprint, RowTable};
+use crate::format::mvcc::{KeyLocationSet, KeyValue, Revision, RowKey};
+use crate::inspect::keyspace::row_table::{Fingerprint, LeafChunk, RowTable};
 use crate::keys::kubernetes::ObjectKey;
 use crate::pb::wire::Wire;
 use crate::pb::write::varint;
@@ -20,7 +20,7 @@ use crate::pb::write::varint;
 /// A row that the walk in key order must examine.
 pub(super) struct Doubt;
 
-pub(super) type KeyChunk = Chunk<LeafFacts, u8, Doubt>;
+pub(super) type KeyChunk = LeafChunk<LeafFacts, u8, Doubt>;
 
 #[derive(Default)]
 pub(super) struct LeafFacts {
@@ -119,7 +119,7 @@ pub(super) fn summarize(chunks: Vec<KeyChunk>) -> Result<Summary, Doubt> {
     // The set grows further only for the keys whose first row has been compacted.
     let creations = table.leaves.iter().map(|leaf| usize::from(leaf.facts.creations)).sum();
     // The location of each key's latest row, as `location << 1 | has_lease`.
-    let mut latest = KeySet::with_capacity(table.location_limit() << 1, creations);
+    let mut latest = KeyLocationSet::with_capacity(table.location_limit() << 1, creations);
     let record_at = |location: u64| Record::unpack(table.at(location >> 1)).0;
     let mut history = History::default();
     let mut records = Vec::new();

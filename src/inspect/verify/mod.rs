@@ -45,7 +45,7 @@ mod zeros;
 pub use crate::recovery::verify;
 pub(crate) use cross_check::StartFiles;
 pub(crate) use database::find_wrong_hash;
-pub(crate) use findings::Cause;
+pub(crate) use findings::FindingCause;
 pub use report::{As, DatabaseFacts, Finding, Kind, LogFacts, Place, Report, Severity};
 pub use run::VerifyError;
 pub(crate) use run::{Examination, MatchWal, examine};

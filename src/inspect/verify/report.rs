@@ -9,7 +9,7 @@
 use std::fmt;
 use std::path::PathBuf;
 
-use super::Cause;
+use super::FindingCause;
 use crate::format::bolt::check;
 use crate::format::schema::{Member, Version};
 use crate::format::wal;
@@ -112,7 +112,7 @@ pub struct Finding {
     pub place: Place,
     /// A description for people. Its wording can change between releases.
     pub what: String,
-    pub(crate) cause: Cause,
+    pub(crate) cause: FindingCause,
 }
 
 impl fmt::Display for Finding {
@@ -253,11 +253,11 @@ impl Report {
     }
 
     /// Returns the cause of each finding.
-    pub(crate) fn causes(&self) -> impl Iterator<Item = &Cause> {
+    pub(crate) fn causes(&self) -> impl Iterator<Item = &FindingCause> {
         self.findings.iter().map(|finding| &finding.cause)
     }
 
-    pub(crate) fn has(&self, cause: &Cause) -> bool {
+    pub(crate) fn has(&self, cause: &FindingCause) -> bool {
         self.causes().any(|own| own == cause)
     }
 

@@ -6,14 +6,14 @@ use super::database::version_problem;
 use super::history::{History, Previous, is_revision_bump};
 use super::key_scan::Summary;
 use super::zeros::{ZeroScan, Zeros};
-use super::{Cause, Place, Severity};
+use super::{FindingCause, Place, Severity};
 use crate::base::disk::{self, Image};
 use crate::format::bolt::{self, Cursor, Entry, Tx};
-use crate::format::mvcc::{KeySet, KeyValue, Revision, RowKey};
+use crate::format::mvcc::{KeyLocationSet, KeyValue, Revision, RowKey};
 use crate::format::schema::{Bucket, Member, Meta, Row, decode};
 use crate::pb::wire::Wire;
 
-pub(super) type Find<'f> = dyn FnMut(Severity, Cause, Place, String) + 'f;
+pub(super) type Find<'f> = dyn FnMut(Severity, FindingCause, Place, String) + 'f;
 
 /// The maximum number of findings of one kind to list. The rest are only counted.
 const MAX_LISTED: usize = 20;
@@ -30,7 +30,7 @@ pub(super) struct Rows<'i> {
     image: &'i dyn Image,
     /// The location of each key's latest row, as `offset << 1 | has_lease`. `offset` is the file
     /// offset of the row's leaf element.
-    latest: KeySet,
+    latest: KeyLocationSet,
     pub(super) history: History,
     /// The revision and the offset of each suspect value.
     zeros: ZeroScan<(Revision, u64)>,
@@ -54,7 +54,7 @@ impl<'i> Rows<'i> {
     pub(super) fn new(image: &'i dyn Image) -> Self {
         Self {
             image,
-            latest: KeySet::new(image.len().saturating_mul(2)),
+            latest: KeyLocationSet::new(image.len().saturating_mul(2)),
             history: History::default(),
             zeros: ZeroScan::new(),
             meta: Meta::default(),
@@ -164,7 +164,7 @@ impl<'i> Rows<'i> {
             let name = name.escape_ascii();
             let more = wrong - MAX_LISTED;
             let what = format!("bucket {name}: {more} more rows are invalid");
-            find(Severity::Damaged, Cause::Other, Place::UNKNOWN, what);
+            find(Severity::Damaged, FindingCause::Other, Place::UNKNOWN, what);
         }
         Ok(wrong)
     }
@@ -175,7 +175,7 @@ impl<'i> Rows<'i> {
         bucket: Bucket,
         entry: &Entry<'_>,
         cursor: &Cursor<'_>,
-    ) -> Result<Option<(Cause, String)>, disk::Error> {
+    ) -> Result<Option<(FindingCause, String)>, disk::Error> {
         // Bucket `key` holds nearly all rows, so bypass `decode`, which looks up the bucket's name.
         if bucket == Bucket::Key
             && let (Ok(row), Ok(kv)) = (RowKey::decode(entry.key), KeyValue::decode(entry.value))
@@ -185,7 +185,7 @@ impl<'i> Rows<'i> {
                 self.zeros.take(kv.key, zeros, (row.revision, start));
             }
             let problem = self.key_value(row, &kv, cursor)?;
-            return Ok(problem.map(|what| (Cause::Inconsistent(bucket), what)));
+            return Ok(problem.map(|what| (FindingCause::Inconsistent(bucket), what)));
         }
         let checked = if bucket == Bucket::Meta {
             self.meta.take(entry.key, entry.value).map(Ok)
@@ -201,8 +201,8 @@ impl<'i> Rows<'i> {
         };
         Ok(match checked {
             Ok(Ok(())) => None,
-            Ok(Err(what)) => Some((Cause::Inconsistent(bucket), what)),
-            Err(error) => Some((Cause::Undecodable(bucket), error.to_string())),
+            Ok(Err(what)) => Some((FindingCause::Inconsistent(bucket), what)),
+            Err(error) => Some((FindingCause::Undecodable(bucket), error.to_string())),
         })
     }
 
@@ -305,7 +305,7 @@ impl<'i> Rows<'i> {
                 "lease {lease:016x} is not in bucket lease, so the {count} keys attached to it \
                  will not expire; the first is \"{first}\""
             );
-            find(Severity::Note, Cause::Other, Place::UNKNOWN, what);
+            find(Severity::Note, FindingCause::Other, Place::UNKNOWN, what);
         }
         Ok(())
     }
@@ -318,7 +318,7 @@ impl<'i> Rows<'i> {
                 revision.sub,
                 key.escape_ascii()
             );
-            find(Severity::Damaged, Cause::ZeroedValue(revision), Place::byte(byte), what);
+            find(Severity::Damaged, FindingCause::ZeroedValue(revision), Place::byte(byte), what);
         }
     }
 
@@ -344,7 +344,7 @@ impl<'i> Rows<'i> {
                     let role = role.escape_debug();
                     find(
                         Severity::Damaged,
-                        Cause::Inconsistent(Bucket::AuthUsers),
+                        FindingCause::Inconsistent(Bucket::AuthUsers),
                         Place::from(*at),
                         format!(
                             "bucket authUsers: user {name} has role {role}{range}, which does not \
@@ -357,14 +357,14 @@ impl<'i> Rows<'i> {
         if missing > MAX_LISTED {
             let more = missing - MAX_LISTED;
             let text = format!("bucket authUsers: {more} more roles are not in bucket authRoles");
-            find(Severity::Damaged, Cause::Other, Place::UNKNOWN, text);
+            find(Severity::Damaged, FindingCause::Other, Place::UNKNOWN, text);
         }
         let root = self.users.iter().find(|user| user.name == b"root");
         let is_root = |root: &User| root.roles.iter().any(|(role, _)| role == "root");
         if self.auth_enabled && !root.is_some_and(is_root) {
             find(
                 Severity::Damaged,
-                Cause::Inconsistent(Bucket::AuthUsers),
+                FindingCause::Inconsistent(Bucket::AuthUsers),
                 Place::UNKNOWN,
                 "auth is enabled, but there is no root user with the root role to manage it".into(),
             );
@@ -388,9 +388,9 @@ fn report_read_error(error: &bolt::Error, find: &mut Find<'_>) {
     match error {
         bolt::Error::Corrupt(corrupt) => {
             let what = format!("expected {}, found {}", corrupt.expected, corrupt.found);
-            find(Severity::Damaged, Cause::Other, Place::byte(corrupt.offset), what);
+            find(Severity::Damaged, FindingCause::Other, Place::byte(corrupt.offset), what);
         }
-        other => find(Severity::Damaged, Cause::Other, Place::UNKNOWN, other.to_string()),
+        other => find(Severity::Damaged, FindingCause::Other, Place::UNKNOWN, other.to_string()),
     }
 }
 

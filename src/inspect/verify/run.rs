@@ -3,7 +3,7 @@
 use std::path::{Path, PathBuf};
 
 use super::cross_check::{RaftFiles, StartFiles};
-use super::findings::{Cause, Findings};
+use super::findings::{FindingCause, Findings};
 use super::{As, DatabaseFacts, Kind, Report, Severity, database, single_file};
 use crate::base::disk::Image;
 use crate::format::data_dir::{self, DataDir};
@@ -158,7 +158,7 @@ fn read_directory(
     let mut raft = None;
     if is_missing(&file).is_ok_and(|missing| missing) {
         let what = "expected the database, found no such file";
-        findings.damaged(Cause::DatabaseMissing, &file, what.into());
+        findings.damaged(FindingCause::DatabaseMissing, &file, what.into());
     } else {
         let checked = with_steady_image(&file, opening, |image, live| {
             report.live = live;

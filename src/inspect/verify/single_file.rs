@@ -3,7 +3,7 @@
 use std::path::Path;
 
 use super::cross_check::{drop_after_io_error, is_io_error};
-use super::findings::{Cause, Findings};
+use super::findings::{FindingCause, Findings};
 use super::{LogFacts, Severity, VerifyError};
 use crate::base::disk;
 use crate::format::snap::{self, Snap, SnapName};
@@ -29,7 +29,7 @@ pub(super) fn segment(
         Ok(wal) => pin(wal, false),
         Err(wal::Error::Disk(error)) => return Err(error.into()),
         Err(error) => {
-            findings.damaged(Cause::WalMissing, file, error.to_string());
+            findings.damaged(FindingCause::WalMissing, file, error.to_string());
             return Ok(None);
         }
     };
@@ -44,11 +44,11 @@ pub(super) fn segment(
     });
     for found in &report.findings {
         let severity = if is_io_error(found) { Severity::Unread } else { found.severity.into() };
-        let cause = Cause::Wal(found.fault.clone());
+        let cause = FindingCause::Wal(found.fault.clone());
         findings.add(severity, cause, file, found, found.fault.to_string());
     }
     if let Some(problem) = EndProblem::find_in_segment(&wal, &report, is_live) {
-        findings.add(Severity::Unread, Cause::WalEnd, file, None, problem.to_string());
+        findings.add(Severity::Unread, FindingCause::WalEnd, file, None, problem.to_string());
     }
     let what = "this is one segment of a log; run `ekutl verify` on the data directory to check \
          it against the other files";
@@ -84,15 +84,15 @@ pub(super) fn read_snap(
                     "the snapshot has term {term} and index {index}, which do not match the file \
                      name"
                 );
-                findings.damaged(Cause::SnapFile, file, what);
+                findings.damaged(FindingCause::SnapFile, file, what);
             }
             match snap.store() {
                 Ok(_) => return Ok(Some(snap)),
-                Err(error) => (Cause::SnapStore(index), error),
+                Err(error) => (FindingCause::SnapStore(index), error),
             }
         }
         Err(snap::Error::Disk(error)) => return Err(error),
-        Err(error) => (Cause::SnapFile, error),
+        Err(error) => (FindingCause::SnapFile, error),
     };
     findings.add(Severity::Damaged, cause, file, error.byte(), error.reason());
     Ok(None)

@@ -14,7 +14,7 @@
 
 use std::path::Path;
 
-use super::findings::{Cause, Findings};
+use super::findings::{FindingCause, Findings};
 use super::{DatabaseFacts, Severity};
 use crate::base::release::READABLE;
 use crate::format::schema::{LoggedChange, Roster};
@@ -124,7 +124,7 @@ impl Sources<'_> {
             if self.up_to(5) == Severity::Note {
                 let what = "bucket members is empty, so etcd 3.6 and later do not start";
                 found.damaged(
-                    Cause::Membership(6..=READABLE.newest),
+                    FindingCause::Membership(6..=READABLE.newest),
                     self.database_file,
                     what.to_owned(),
                 );
@@ -134,7 +134,13 @@ impl Sources<'_> {
         let severity = if relied_on { Severity::Damaged } else { Severity::Note };
         let what =
             format!("bucket members has no voter ({}), so etcd 3.7 does not start", names(&roles));
-        found.add(severity, Cause::Membership(7..=READABLE.newest), self.database_file, None, what);
+        found.add(
+            severity,
+            FindingCause::Membership(7..=READABLE.newest),
+            self.database_file,
+            None,
+            what,
+        );
     }
 
     /// Checks the conf state. etcd 3.6 and older hang if it lacks a voter or lacks this member.
@@ -157,7 +163,7 @@ impl Sources<'_> {
                  found {}: etcd 3.6 and older do not start",
                 names(&roles)
             );
-            found.add(self.up_to(6), Cause::Membership(4..=6), file, None, what);
+            found.add(self.up_to(6), FindingCause::Membership(4..=6), file, None, what);
             return;
         }
         // Compare with the `members` bucket only for etcd 3.6 and later. Older versions never read
@@ -198,13 +204,13 @@ impl Sources<'_> {
                  panic",
                 names(&roles)
             );
-            found.add(self.up_to(5), Cause::Membership(4..=5), &snap.file, None, what);
+            found.add(self.up_to(5), FindingCause::Membership(4..=5), &snap.file, None, what);
         } else if is_learner_in_store && is_voter_in_raft {
             let what = format!(
                 "the v2 store lists member {own:x} as a learner, but the ConfState lists it as a \
                  voter: etcd 3.5 and older reject most requests"
             );
-            found.add(self.up_to(5), Cause::Membership(4..=5), &snap.file, None, what);
+            found.add(self.up_to(5), FindingCause::Membership(4..=5), &snap.file, None, what);
         }
     }
 }

@@ -4,13 +4,15 @@ use std::collections::BTreeMap;
 
 use serde::Serialize;
 
-use super::{Fetch, OnProgress, Selector, Source, SourceError, json};
-use crate::keys::kubernetes::{DecodeError, Decoded, Decoder, KeyName, ObjectKey, validate};
+use super::{Fetch, KeySelector, KeySource, OnProgress, SourceError, json};
+use crate::keys::kubernetes::{
+    DecodeError, DecodedObject, KeyName, ObjectDecoder, ObjectKey, validate,
+};
 use crate::pb::mvccpb::KeyValue;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "lowercase")]
-pub(crate) enum State {
+pub(crate) enum AuditState {
     Ok,
     /// The decoder does not know the object's kind or one of its fields.
     Partial,
@@ -26,13 +28,13 @@ pub(crate) enum State {
 pub(crate) struct Entry {
     #[serde(flatten, serialize_with = "json::key")]
     pub(crate) key: Vec<u8>,
-    pub(crate) state: State,
+    pub(crate) state: AuditState,
     pub(crate) encryption: Option<KeyName>,
     pub(crate) problem: Option<String>,
 }
 
 #[derive(Debug, Default, Serialize)]
-pub(crate) struct Audit {
+pub(crate) struct ObjectAudit {
     pub(crate) revision: i64,
     /// The number of objects that were checked.
     pub(crate) checked: u64,
@@ -40,11 +42,11 @@ pub(crate) struct Audit {
     pub(crate) objects: Vec<Entry>,
 }
 
-impl Audit {
+impl ObjectAudit {
     pub(crate) fn run(
-        source: &dyn Source,
-        selector: &Selector,
-        decoder: &Decoder,
+        source: &dyn KeySource,
+        selector: &KeySelector,
+        decoder: &ObjectDecoder,
         expects_keys: bool,
         progress: OnProgress<'_>,
     ) -> Result<Self, SourceError> {
@@ -53,22 +55,23 @@ impl Audit {
             let pair = pair?;
             let key = selector.root().parse(&pair.key);
             let mut is_secret = key.is_some_and(|key| key.is_secret());
-            let (state, problem) = match decoder.decode(&pair.key, &pair.value, 0) {
-                Ok(Some(decoded)) => {
-                    is_secret |=
-                        decoded.object["apiVersion"] == "v1" && decoded.object["kind"] == "Secret";
-                    classify(&pair, key, &decoded, decoder)
-                }
-                Ok(None) if key.is_none() => continue,
-                Ok(None) => (State::Damaged, Some(NOT_AN_OBJECT.to_owned())),
-                Err(error @ (DecodeError::WrongKey { .. } | DecodeError::MissingKey { .. }))
-                    if expects_keys =>
-                {
-                    (State::Undecryptable, Some(error.to_string()))
-                }
-                Err(error) if error.is_encrypted() => (State::Encrypted, Some(error.to_string())),
-                Err(error) => (State::Damaged, Some(error.to_string())),
-            };
+            let (state, problem) =
+                match decoder.decode(&pair.key, &pair.value, 0) {
+                    Ok(Some(decoded)) => {
+                        is_secret |= decoded.object["apiVersion"] == "v1"
+                            && decoded.object["kind"] == "Secret";
+                        classify(&pair, key, &decoded, decoder)
+                    }
+                    Ok(None) if key.is_none() => continue,
+                    Ok(None) => (AuditState::Damaged, Some(NOT_AN_OBJECT.to_owned())),
+                    Err(
+                        error @ (DecodeError::WrongKey { .. } | DecodeError::MissingKey { .. }),
+                    ) if expects_keys => (AuditState::Undecryptable, Some(error.to_string())),
+                    Err(error) if error.is_encrypted() => {
+                        (AuditState::Encrypted, Some(error.to_string()))
+                    }
+                    Err(error) => (AuditState::Damaged, Some(error.to_string())),
+                };
             let encryption = decoder.encryption_key(&pair.value);
             audit.checked += 1;
             if is_secret && encryption.is_none() {
@@ -81,7 +84,7 @@ impl Audit {
         Ok(audit)
     }
 
-    pub(crate) fn count(&self, state: State) -> usize {
+    pub(crate) fn count(&self, state: AuditState) -> usize {
         self.objects.iter().filter(|entry| entry.state == state).count()
     }
 
@@ -98,17 +101,17 @@ impl Audit {
 fn classify(
     pair: &KeyValue,
     key: Option<ObjectKey<'_>>,
-    Decoded { object, warnings }: &Decoded,
-    decoder: &Decoder,
-) -> (State, Option<String>) {
+    DecodedObject { object, warnings }: &DecodedObject,
+    decoder: &ObjectDecoder,
+) -> (AuditState, Option<String>) {
     if let Some(warning) = warnings.first().filter(|warning| warning.is_damage()) {
-        return (State::Damaged, Some(warning.to_string()));
+        return (AuditState::Damaged, Some(warning.to_string()));
     }
     if let Some(key) = key {
         let defects = validate(Some(&key), object);
         if !defects.is_empty() {
             let all: Vec<_> = defects.iter().map(ToString::to_string).collect();
-            return (State::Damaged, Some(all.join("; ")));
+            return (AuditState::Damaged, Some(all.join("; ")));
         }
         let api_version = object["apiVersion"].as_str().unwrap_or_default();
         if !decoder.is_configured_for(&key, api_version, [&pair.key, &pair.value]) {
@@ -116,12 +119,12 @@ fn classify(
                 Some(name) => format!("the configuration has {name} only for other resources"),
                 None => NO_IDENTITY.to_owned(),
             };
-            return (State::Undecryptable, Some(problem));
+            return (AuditState::Undecryptable, Some(problem));
         }
     }
     match warnings.first() {
-        Some(warning) => (State::Partial, Some(warning.to_string())),
-        None => (State::Ok, None),
+        Some(warning) => (AuditState::Partial, Some(warning.to_string())),
+        None => (AuditState::Ok, None),
     }
 }
 

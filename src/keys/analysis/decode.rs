@@ -1,17 +1,18 @@
 //! Decodes the values of an API server that may use a custom root (`--etcd-prefix`).
 
-use crate::keys::kubernetes::{DecodeError, Decoded, Decoder, Root};
+use crate::keys::kubernetes::{DecodeError, DecodedObject, KubernetesRoot, ObjectDecoder};
 
-/// Like [`Decoder::decode`], but recognizes Secrets under `root`, not only under the default roots.
+/// Like [`ObjectDecoder::decode`], but recognizes Secrets under `root`, not only under the default
+/// roots.
 ///
 /// A damaged Secret must be an error, because callers print any unrecognized value unmasked.
 pub(crate) fn decode_under(
-    root: &Root,
-    decoder: &Decoder,
+    root: &KubernetesRoot,
+    decoder: &ObjectDecoder,
     key: &[u8],
     value: &[u8],
     mod_revision: i64,
-) -> Result<Option<Decoded>, DecodeError> {
+) -> Result<Option<DecodedObject>, DecodeError> {
     let is_secret = || root.parse(key).is_some_and(|key| key.resource == b"secrets");
     match decoder.decode(key, value, mod_revision)? {
         None if !value.is_empty() && is_secret() => Err(DecodeError::UnrecognizedSecret),

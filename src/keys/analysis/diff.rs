@@ -2,24 +2,24 @@
 
 use std::cmp::Ordering;
 
-use super::{Selector, Stream};
+use super::{KeySelector, SourceStream};
 use crate::format::mvcc;
 use crate::pb::mvccpb::KeyValue;
 
 /// Pairs up two scans by key. `None` means that a side lacks the key.
 pub(crate) fn join<'a>(
-    a: Stream<'a, KeyValue>,
-    b: Stream<'a, KeyValue>,
-) -> Stream<'a, [Option<KeyValue>; 2]> {
+    a: SourceStream<'a, KeyValue>,
+    b: SourceStream<'a, KeyValue>,
+) -> SourceStream<'a, [Option<KeyValue>; 2]> {
     join_suffixes(a, b, [0, 0])
 }
 
 /// Like [`join`], but ignores a prefix of this length that all keys of each side share.
 fn join_suffixes<'a>(
-    a: Stream<'a, KeyValue>,
-    b: Stream<'a, KeyValue>,
+    a: SourceStream<'a, KeyValue>,
+    b: SourceStream<'a, KeyValue>,
     [skip_a, skip_b]: [usize; 2],
-) -> Stream<'a, [Option<KeyValue>; 2]> {
+) -> SourceStream<'a, [Option<KeyValue>; 2]> {
     let (mut a, mut b) = (a.fuse().peekable(), b.fuse().peekable());
     Box::new(std::iter::from_fn(move || {
         let order = match (a.peek(), b.peek()) {
@@ -41,11 +41,11 @@ pub(crate) fn is_unchanged(a: &mvcc::KeyValue<'_>, b: &mvcc::KeyValue<'_>, stric
 
 /// Returns the keys that differ between two scans. The first `skipped` bytes of a key do not count.
 pub(crate) fn differences<'a>(
-    a: Stream<'a, KeyValue>,
-    b: Stream<'a, KeyValue>,
+    a: SourceStream<'a, KeyValue>,
+    b: SourceStream<'a, KeyValue>,
     skipped: [usize; 2],
     strict: bool,
-) -> Stream<'a, [Option<KeyValue>; 2]> {
+) -> SourceStream<'a, [Option<KeyValue>; 2]> {
     Box::new(join_suffixes(a, b, skipped).filter(move |sides| {
         !matches!(sides, Ok([Some(a), Some(b)]) if is_unchanged(&borrow(a), &borrow(b), strict))
     }))
@@ -87,15 +87,15 @@ impl DiffTotals {
 /// Finds the parts of a selection that match no key, such as a mistyped namespace.
 #[derive(Debug)]
 pub(crate) struct Unmatched<'a> {
-    selector: &'a Selector,
-    terms: Vec<Selector>,
+    selector: &'a KeySelector,
+    terms: Vec<KeySelector>,
     matched_any: bool,
 }
 
 impl<'a> Unmatched<'a> {
-    pub(crate) fn new(selector: &'a Selector) -> Self {
+    pub(crate) fn new(selector: &'a KeySelector) -> Self {
         let mut terms = selector.terms();
-        terms.extend(selector.exact_keys().iter().map(|key| Selector::key(key)));
+        terms.extend(selector.exact_keys().iter().map(|key| KeySelector::key(key)));
         terms.retain(|term| !term.is_all());
         let matched_any = terms.is_empty();
         Self { selector, terms, matched_any }
@@ -108,7 +108,7 @@ impl<'a> Unmatched<'a> {
     }
 
     /// Returns the whole selection if no key matched it, and otherwise the parts without a match.
-    pub(crate) fn terms(&self) -> &[Selector] {
+    pub(crate) fn terms(&self) -> &[KeySelector] {
         if self.matched_any { &self.terms } else { std::slice::from_ref(self.selector) }
     }
 }

@@ -7,29 +7,31 @@ use std::ops::ControlFlow;
 
 use bytes::Bytes;
 
-use super::{Fetch, Glob, GlobSet, NO_PROGRESS, Scope, Selector, Source, SourceError, Stream};
+use super::{
+    Fetch, Glob, GlobSet, KeyScope, KeySelector, KeySource, NO_PROGRESS, SourceError, SourceStream,
+};
 use crate::pb::mvccpb::KeyValue;
 
 /// The keys from which a command selects.
 #[derive(Clone, Copy)]
-pub(crate) enum Keys<'a> {
-    Live(&'a dyn Source),
+pub(crate) enum CandidateKeys<'a> {
+    Live(&'a dyn KeySource),
     /// Like `Live`, for a command that would otherwise list the same keys again.
-    Recorded(&'a dyn Source, &'a Recording<'a>),
-    Deleted(&'a dyn Source),
+    Recorded(&'a dyn KeySource, &'a Recording<'a>),
+    Deleted(&'a dyn KeySource),
     /// The new names that a copy gives to the keys of a selector.
-    Renamed(&'a dyn Source, &'a Selector, &'a dyn Fn(&[u8]) -> Vec<u8>),
+    Renamed(&'a dyn KeySource, &'a KeySelector, &'a dyn Fn(&[u8]) -> Vec<u8>),
     Listed(&'a [Bytes]),
 }
 
 /// Receives the keys of a selector, if the search happens to read them all.
 pub(crate) struct Recording<'a> {
-    selector: &'a Selector,
+    selector: &'a KeySelector,
     pairs: Cell<Option<Vec<KeyValue>>>,
 }
 
 impl<'a> Recording<'a> {
-    pub(crate) fn new(selector: &'a Selector) -> Self {
+    pub(crate) fn new(selector: &'a KeySelector) -> Self {
         Self { selector, pairs: Cell::new(None) }
     }
 
@@ -39,9 +41,13 @@ impl<'a> Recording<'a> {
     }
 
     /// Records a scan of `area`, whose filters must accept every key of the selector.
-    fn tap<'s>(&'s self, area: &Selector, mut scan: Stream<'s, KeyValue>) -> Stream<'s, KeyValue> {
+    fn tap<'s>(
+        &'s self,
+        area: &KeySelector,
+        mut scan: SourceStream<'s, KeyValue>,
+    ) -> SourceStream<'s, KeyValue> {
         let scopes = self.selector.scopes();
-        if Scope::intersect_all(scopes, area.scopes()) != scopes {
+        if KeyScope::intersect_all(scopes, area.scopes()) != scopes {
             return scan;
         }
         let mut pairs = Some(Vec::new());
@@ -59,15 +65,15 @@ impl<'a> Recording<'a> {
     }
 }
 
-impl Keys<'_> {
+impl CandidateKeys<'_> {
     /// Visits the keys of `area`. Returns whether `visit` has ended that early.
     fn visit(
         self,
-        area: &Selector,
+        area: &KeySelector,
         visit: &mut dyn FnMut(&[u8]) -> ControlFlow<()>,
     ) -> Result<bool, SourceError> {
         let key_of = |pair: Result<KeyValue, _>| pair.map(|pair| pair.key);
-        let keys: Stream<'_, Bytes> = match self {
+        let keys: SourceStream<'_, Bytes> = match self {
             Self::Live(source) => {
                 Box::new(source.scan(area, Fetch::Keys, NO_PROGRESS)?.map(key_of))
             }
@@ -95,7 +101,7 @@ impl Keys<'_> {
     /// Returns whether `pattern` matches a key of `selector`.
     pub(crate) fn has_match(
         self,
-        selector: &Selector,
+        selector: &KeySelector,
         pattern: &Glob,
     ) -> Result<bool, SourceError> {
         let area = selector.within(vec![pattern.scope.clone()]);
@@ -132,14 +138,14 @@ pub(crate) struct Miss {
 
 pub(crate) struct ExclusionSearch<'a> {
     pub(crate) suspects: &'a [Suspect],
-    pub(crate) selector: &'a Selector,
+    pub(crate) selector: &'a KeySelector,
     /// The keys in which an exclusion needs a match. They include those of `selector`.
-    pub(crate) known: &'a Selector,
+    pub(crate) known: &'a KeySelector,
     /// Returns whether a key shows that an exclusion means what it says, so that it is no miss.
     pub(crate) excuses: fn(exclusion: &[u8], key: &[u8]) -> bool,
 }
 
-pub(crate) struct Evidence {
+pub(crate) struct ExclusionEvidence {
     /// Whether the exclusion of each suspect matches a key. A failed read counts as a match,
     /// because the user needs no permission for excluded keys.
     pub(crate) is_used: Vec<bool>,
@@ -147,7 +153,7 @@ pub(crate) struct Evidence {
     pub(crate) misses: Vec<Miss>,
 }
 
-impl Evidence {
+impl ExclusionEvidence {
     fn has_miss(&self, suspect: usize) -> bool {
         self.misses.iter().any(|miss| miss.suspect == suspect)
     }
@@ -161,8 +167,12 @@ enum Wanted {
 }
 
 impl ExclusionSearch<'_> {
-    pub(crate) fn run(&self, all_keys: &[Keys<'_>]) -> Result<Evidence, SourceError> {
-        let mut found = Evidence { is_used: vec![false; self.suspects.len()], misses: Vec::new() };
+    pub(crate) fn run(
+        &self,
+        all_keys: &[CandidateKeys<'_>],
+    ) -> Result<ExclusionEvidence, SourceError> {
+        let mut found =
+            ExclusionEvidence { is_used: vec![false; self.suspects.len()], misses: Vec::new() };
         for &keys in all_keys {
             // The first key under a prefix settles it, and the pass would read all the others.
             let (alone, shared): (Vec<_>, Vec<_>) =
@@ -182,12 +192,17 @@ impl ExclusionSearch<'_> {
     }
 
     /// Returns the exclusions that have matched no key so far, each with the index of its suspect.
-    fn unused(&self, found: &Evidence) -> impl Iterator<Item = (usize, &Glob)> {
+    fn unused(&self, found: &ExclusionEvidence) -> impl Iterator<Item = (usize, &Glob)> {
         let unused = self.suspects.iter().enumerate().filter(|(at, _)| !found.is_used[*at]);
         unused.filter_map(|(at, suspect)| Some((at, suspect.exclusion.as_ref()?)))
     }
 
-    fn probe_each(&self, keys: Keys<'_>, exclusions: &[(usize, &Glob)], found: &mut Evidence) {
+    fn probe_each(
+        &self,
+        keys: CandidateKeys<'_>,
+        exclusions: &[(usize, &Glob)],
+        found: &mut ExclusionEvidence,
+    ) {
         for &(at, exclusion) in exclusions {
             found.is_used[at] =
                 found.is_used[at] || !matches!(keys.has_match(self.known, exclusion), Ok(false));
@@ -197,9 +212,9 @@ impl ExclusionSearch<'_> {
     /// Looks for `exclusions`, and for the meanings of all open suspects.
     fn pass(
         &self,
-        keys: Keys<'_>,
+        keys: CandidateKeys<'_>,
         exclusions: &[(usize, &Glob)],
-        found: &mut Evidence,
+        found: &mut ExclusionEvidence,
     ) -> Result<(), SourceError> {
         let mut patterns =
             Vec::from_iter(exclusions.iter().map(|&(at, it)| (Wanted::Exclusion(at), it)));
@@ -239,11 +254,11 @@ impl ExclusionSearch<'_> {
     }
 
     /// Returns the keys among which `patterns` can match.
-    fn area(&self, patterns: &[(Wanted, &Glob)], has_exclusions: bool) -> Selector {
+    fn area(&self, patterns: &[(Wanted, &Glob)], has_exclusions: bool) -> KeySelector {
         let starts = patterns.iter().map(|(wanted, pattern)| {
             let start = pattern.literal_start();
             match (wanted, start.iter().position(u8::is_ascii_alphabetic)) {
-                (Wanted::Meaning(_), Some(letter)) => Scope::Prefix(start[..letter].to_vec()),
+                (Wanted::Meaning(_), Some(letter)) => KeyScope::Prefix(start[..letter].to_vec()),
                 _ => pattern.scope.clone(),
             }
         });
@@ -254,16 +269,17 @@ impl ExclusionSearch<'_> {
     /// Records that `pattern` matches `key`. Returns false if that proves nothing.
     fn record(
         &self,
-        keys: Keys<'_>,
+        keys: CandidateKeys<'_>,
         wanted: Wanted,
         pattern: &Glob,
         key: &[u8],
-        found: &mut Evidence,
+        found: &mut ExclusionEvidence,
     ) -> bool {
         match wanted {
             Wanted::Exclusion(suspect) => found.is_used[suspect] = true,
             Wanted::Meaning(suspect) => {
-                let is_selected = matches!(keys, Keys::Renamed(..)) || self.selector.contains(key);
+                let is_selected =
+                    matches!(keys, CandidateKeys::Renamed(..)) || self.selector.contains(key);
                 let exclusion = self.suspects[suspect].exclusion.as_ref();
                 if !is_selected || exclusion.is_some_and(|it| (self.excuses)(it.typed(), key)) {
                     return false;
@@ -302,7 +318,10 @@ mod tests {
     }
 
     impl File {
-        fn read(&self, selector: &Selector) -> Result<Stream<'static, Bytes>, SourceError> {
+        fn read(
+            &self,
+            selector: &KeySelector,
+        ) -> Result<SourceStream<'static, Bytes>, SourceError> {
             self.scans.update(|scans| scans + 1);
             if self.denied.is_some_and(|key| selector.scope_of(key.as_bytes()).is_some()) {
                 return Err(SourceError::other("denied"));
@@ -313,29 +332,33 @@ mod tests {
         }
     }
 
-    impl Source for File {
+    impl KeySource for File {
         fn revision(&self) -> i64 {
             1
         }
 
         fn scan<'a>(
             &'a self,
-            selector: &'a Selector,
+            selector: &'a KeySelector,
             _: Fetch<'a>,
             _: OnProgress<'a>,
-        ) -> Result<Stream<'a, KeyValue>, SourceError> {
+        ) -> Result<SourceStream<'a, KeyValue>, SourceError> {
             Ok(Box::new(
                 self.read(selector)?.map(|key| Ok(KeyValue { key: key?, ..KeyValue::default() })),
             ))
         }
 
-        fn changes(&self, _: &Selector, _: OnProgress<'_>) -> Result<KeyHistory<'_>, SourceError> {
+        fn changes(
+            &self,
+            _: &KeySelector,
+            _: OnProgress<'_>,
+        ) -> Result<KeyHistory<'_>, SourceError> {
             unreachable!("the search reads no values")
         }
 
         fn deleted<'a>(
             &'a self,
-            _: &'a Selector,
+            _: &'a KeySelector,
             _: OnProgress<'a>,
         ) -> Result<Deletions<'a>, SourceError> {
             unreachable!("the search reads no values")
@@ -343,8 +366,8 @@ mod tests {
 
         fn deleted_keys<'a>(
             &'a self,
-            selector: &'a Selector,
-        ) -> Result<Stream<'a, Bytes>, SourceError> {
+            selector: &'a KeySelector,
+        ) -> Result<SourceStream<'a, Bytes>, SourceError> {
             self.read(selector)
         }
 
@@ -354,18 +377,21 @@ mod tests {
     }
 
     /// Searches for exclusions that each have one meaning. Returns the used ones and the misses.
-    fn search(exclusions: &[(&str, &str)], keys: &[Keys<'_>]) -> (Vec<bool>, Vec<(usize, String)>) {
+    fn search(
+        exclusions: &[(&str, &str)],
+        keys: &[CandidateKeys<'_>],
+    ) -> (Vec<bool>, Vec<(usize, String)>) {
         let glob = |text: &str| Glob::exclusion(text.as_bytes()).unwrap();
         let suspects = Vec::from_iter(exclusions.iter().map(|(typed, meant)| Suspect {
             exclusion: Some(glob(typed)),
             meanings: vec![glob(meant)],
         }));
         let exclusions = exclusions.iter().map(|(typed, _)| glob(typed)).collect();
-        let known = &Selector::prefix(b"/");
+        let known = &KeySelector::prefix(b"/");
         let selector = &known.clone().matching(Patterns { exclusions, ..Patterns::default() });
         let search =
             ExclusionSearch { suspects: &suspects, selector, known, excuses: |_, _| false };
-        let Evidence { is_used, misses } = search.run(keys).unwrap();
+        let ExclusionEvidence { is_used, misses } = search.run(keys).unwrap();
         let misses = misses.into_iter().map(|it| (it.suspect, String::from_utf8(it.key).unwrap()));
         (is_used, misses.collect())
     }
@@ -384,7 +410,8 @@ mod tests {
             ("/b/", "/none"),
             ("b/", "/b/"),
         ];
-        let (is_used, misses) = search(&exclusions, &[Keys::Live(&live), Keys::Deleted(&deleted)]);
+        let (is_used, misses) =
+            search(&exclusions, &[CandidateKeys::Live(&live), CandidateKeys::Deleted(&deleted)]);
         assert_eq!(is_used, [false, false, true, true, true, false]);
         assert_eq!(misses, [(1, "/a/1".into()), (0, "/e/1".into())]);
         assert_eq!((live.scans.get(), deleted.scans.get()), (1, 1));
@@ -394,7 +421,7 @@ mod tests {
     fn unreadable_exclusion_hides_no_other_mistake() {
         let file = File { keys: vec!["/a/1"], denied: Some("/secret/1"), ..File::default() };
         let exclusions = [("/secret/", "/none"), ("/a/*.tmp", "/none"), ("a/", "*/1")];
-        let found = search(&exclusions, &[Keys::Live(&file)]);
+        let found = search(&exclusions, &[CandidateKeys::Live(&file)]);
         assert_eq!(found, (vec![true, false, false], vec![(2, "/a/1".into())]));
     }
 }

@@ -5,7 +5,7 @@ use std::fmt;
 use globset::GlobBuilder;
 use regex::bytes::{Regex, RegexBuilder};
 
-use super::{GlobSet, Scope};
+use super::{GlobSet, KeyScope};
 
 const MAX_ALTERNATIVES: usize = 256;
 
@@ -31,19 +31,19 @@ pub(crate) struct Glob {
     /// Whether `text` ends with a `*` that the user did not type. Messages omit it.
     has_implied_star: bool,
     /// The keys that the literal start allows.
-    pub(super) scope: Scope,
+    pub(super) scope: KeyScope,
     /// `None` if every key of the scope matches.
     regex: Option<Regex>,
 }
 
 impl Glob {
     pub(crate) fn new(text: &[u8]) -> Result<Self, GlobError> {
-        Self::parse(text, Scope::Key)
+        Self::parse(text, KeyScope::Key)
     }
 
     /// Like [`Glob::new`], but a pattern without `*`, `?` or `[` is a prefix.
     pub(crate) fn exclusion(text: &[u8]) -> Result<Self, GlobError> {
-        let glob = Self::parse(text, Scope::Prefix)?;
+        let glob = Self::parse(text, KeyScope::Prefix)?;
         let has_only_braces = glob.regex.is_some() && !text.iter().any(|it| b"*?[".contains(it));
         if !has_only_braces {
             return Ok(glob);
@@ -51,14 +51,14 @@ impl Glob {
         Ok(Self { has_implied_star: true, ..Self::new(&[text, b"*"].concat())? })
     }
 
-    fn parse(text: &[u8], without_wildcard: fn(Vec<u8>) -> Scope) -> Result<Self, GlobError> {
+    fn parse(text: &[u8], without_wildcard: fn(Vec<u8>) -> KeyScope) -> Result<Self, GlobError> {
         if text.is_empty() {
             return Err(GlobError::Empty);
         }
         let (scope, regex) = match split_literal(text) {
             (literal, b"") => (without_wildcard(literal), None),
-            (literal, b"*" | b"**") => (Scope::Prefix(literal), None),
-            (literal, _) => (Scope::Prefix(literal), Some(compile(text)?)),
+            (literal, b"*" | b"**") => (KeyScope::Prefix(literal), None),
+            (literal, _) => (KeyScope::Prefix(literal), Some(compile(text)?)),
         };
         Ok(Self { text: text.to_vec(), has_implied_star: false, scope, regex })
     }
@@ -126,7 +126,7 @@ impl Glob {
             return regex.as_str().to_owned();
         }
         let bytes = String::from_iter(self.literal_start().iter().map(|it| format!(r"\x{it:02x}")));
-        format!("(?-u)^{bytes}{}", if matches!(self.scope, Scope::Key(_)) { "$" } else { "" })
+        format!("(?-u)^{bytes}{}", if matches!(self.scope, KeyScope::Key(_)) { "$" } else { "" })
     }
 
     pub(crate) fn matches(&self, key: &[u8]) -> bool {
@@ -281,15 +281,15 @@ impl Patterns {
     }
 
     /// Limits sorted, disjoint scopes to the starts of the globs, and cuts out excluded prefixes.
-    pub(super) fn narrow(&self, mut scopes: Vec<Scope>) -> Vec<Scope> {
+    pub(super) fn narrow(&self, mut scopes: Vec<KeyScope>) -> Vec<KeyScope> {
         if !self.globs.is_empty() {
             let starts = self.globs.iter().map(|glob| glob.scope.clone()).collect();
-            scopes = Scope::intersect_all(&scopes, &Scope::disjoint(starts));
+            scopes = KeyScope::intersect_all(&scopes, &KeyScope::disjoint(starts));
         }
         let prefixes = self.exclusions.iter().filter(|glob| glob.is_plain());
-        let excluded = Scope::disjoint(prefixes.map(|glob| glob.scope.clone()).collect());
-        scopes = Scope::intersect_all(&scopes, &Scope::complement(&excluded));
-        scopes.retain(|scope| !matches!(scope, Scope::Key(key) if !self.accepts(key)));
+        let excluded = KeyScope::disjoint(prefixes.map(|glob| glob.scope.clone()).collect());
+        scopes = KeyScope::intersect_all(&scopes, &KeyScope::complement(&excluded));
+        scopes.retain(|scope| !matches!(scope, KeyScope::Key(key) if !self.accepts(key)));
         scopes
     }
 }

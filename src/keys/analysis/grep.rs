@@ -14,10 +14,12 @@ use regex::bytes::{Regex, RegexBuilder};
 use serde_json::Value;
 
 use super::decode_under;
-use super::search_budget::{Budget, Limit, first_prefix};
-use crate::keys::kubernetes::{DecodeError, Decoder, MASKED, Prefilter, Root, masked_copy};
+use super::search_budget::{Budget, SearchLimit, first_prefix};
+use crate::keys::kubernetes::{
+    DecodeError, KubernetesRoot, MASKED, ObjectDecoder, Prefilter, masked_copy,
+};
 
-/// The start of the lines that [`Found::hide_managed_fields`] removes.
+/// The start of the lines that [`GrepMatches::hide_managed_fields`] removes.
 const MANAGED_FIELDS: &[u8] = b"metadata.managedFields[";
 /// The memory per thread for the states of a pattern. A pattern that needs more is much slower.
 const MAX_DFA_BYTES: usize = 32 << 20;
@@ -45,7 +47,7 @@ pub(crate) struct MatchOptions {
     pub(crate) show_secrets: bool,
     /// Also decodes the objects that cannot match, so that all damage is found.
     pub(crate) decode_all: bool,
-    pub(crate) root: Root,
+    pub(crate) root: KubernetesRoot,
 }
 
 /// A line that matches, or that is near one.
@@ -63,16 +65,16 @@ pub(crate) struct FoundLine {
 
 /// The matches in one key and its value.
 #[derive(Debug, Default)]
-pub(crate) struct Found {
+pub(crate) struct GrepMatches {
     pub(crate) key: bool,
     pub(crate) lines: Vec<FoundLine>,
     /// Why the value could not be searched.
     pub(crate) error: Option<DecodeError>,
     /// Why only a part of the value was searched.
-    pub(crate) limit: Option<Limit>,
+    pub(crate) limit: Option<SearchLimit>,
 }
 
-impl Found {
+impl GrepMatches {
     pub(crate) fn is_match(&self) -> bool {
         self.key || !self.lines.is_empty()
     }
@@ -93,12 +95,12 @@ impl Found {
 #[derive(Debug)]
 enum StoredJson {
     None,
-    Some(Box<Matcher>),
+    Some(Box<GrepMatcher>),
     All,
 }
 
 #[derive(Debug)]
-pub(crate) struct Matcher {
+pub(crate) struct GrepMatcher {
     regex: Regex,
     /// Matches whole words in text that is not UTF-8. The Unicode word boundaries in `regex` do not
     /// match next to an invalid byte.
@@ -110,7 +112,7 @@ pub(crate) struct Matcher {
     options: MatchOptions,
 }
 
-impl Matcher {
+impl GrepMatcher {
     /// Creates a matcher for text that matches any of the patterns.
     pub(crate) fn new(patterns: &[String], options: MatchOptions) -> Result<Self, regex::Error> {
         let mut alternatives = Vec::new();
@@ -181,20 +183,31 @@ impl Matcher {
             .collect()
     }
 
-    pub(crate) fn find(&self, decoder: &Decoder, key: &[u8], value: &[u8]) -> Found {
+    pub(crate) fn find(&self, decoder: &ObjectDecoder, key: &[u8], value: &[u8]) -> GrepMatches {
         let report = if self.options.only_matching { Report::Matches } else { Report::Lines };
         self.search(decoder, key, value, report)
     }
 
     /// Like `find`, but stops at the first line that matches.
-    pub(crate) fn find_first(&self, decoder: &Decoder, key: &[u8], value: &[u8]) -> Found {
+    pub(crate) fn find_first(
+        &self,
+        decoder: &ObjectDecoder,
+        key: &[u8],
+        value: &[u8],
+    ) -> GrepMatches {
         self.search(decoder, key, value, Report::FirstLine)
     }
 
-    fn search(&self, decoder: &Decoder, key: &[u8], value: &[u8], report: Report) -> Found {
-        let found = Found {
+    fn search(
+        &self,
+        decoder: &ObjectDecoder,
+        key: &[u8],
+        value: &[u8],
+        report: Report,
+    ) -> GrepMatches {
+        let found = GrepMatches {
             key: !self.options.values_only && self.regex_for(key).is_match(key),
-            ..Found::default()
+            ..GrepMatches::default()
         };
         if self.options.keys_only
             || self.prefilter.as_ref().is_some_and(|filter| filter.excludes(value))
@@ -224,7 +237,7 @@ impl Matcher {
 
     fn decode(
         &self,
-        decoder: &Decoder,
+        decoder: &ObjectDecoder,
         key: &[u8],
         value: &[u8],
     ) -> Result<Option<Value>, DecodeError> {
@@ -281,19 +294,19 @@ enum Report {
 /// Why the search of a value ends early.
 enum Stop {
     Found,
-    Limit(Limit),
+    Limit(SearchLimit),
 }
 
-impl From<Limit> for Stop {
-    fn from(limit: Limit) -> Self {
+impl From<SearchLimit> for Stop {
+    fn from(limit: SearchLimit) -> Self {
         Self::Limit(limit)
     }
 }
 
 /// The search of one value.
 struct Search<'m> {
-    matcher: &'m Matcher,
-    found: Found,
+    matcher: &'m GrepMatcher,
+    found: GrepMatches,
     report: Report,
     /// The path of the current field. Empty for a plain value.
     path: Vec<u8>,
@@ -395,7 +408,7 @@ impl Search<'_> {
         search: impl FnOnce(&mut Search<'_>) -> Result<(), Stop>,
     ) -> Result<bool, Stop> {
         let mut trial = Search {
-            found: Found::default(),
+            found: GrepMatches::default(),
             report: Report::FirstLine,
             path: self.path.clone(),
             budget: std::mem::take(&mut self.budget),

@@ -4,7 +4,7 @@ use std::borrow::Cow;
 
 use serde::Serialize;
 
-use super::{KeyList, Ranking, Selector, json};
+use super::{KeyList, KeySelector, Ranking, json};
 
 const NOT_KUBERNETES: &[u8] = b"(not Kubernetes)";
 const CLUSTER_SCOPED: &[u8] = b"(cluster-scoped)";
@@ -30,7 +30,7 @@ impl Grouping {
     }
 
     /// Returns the name of the key's group.
-    pub(crate) fn group_of<'k>(self, key: &'k [u8], selector: &Selector) -> Cow<'k, [u8]> {
+    pub(crate) fn group_of<'k>(self, key: &'k [u8], selector: &KeySelector) -> Cow<'k, [u8]> {
         if let Self::Prefix { depth, delimiter } = self {
             let skip =
                 selector.without_patterns().scope_of(key).map_or(0, |scope| scope.start().len());
@@ -54,14 +54,14 @@ pub(super) fn prefixes(key: &[u8], delimiter: u8) -> impl Iterator<Item = &[u8]>
 
 /// The totals of one group.
 #[derive(Debug, Serialize)]
-pub(crate) struct Group<T> {
+pub(crate) struct KeyGroup<T> {
     #[serde(flatten, serialize_with = "json::name")]
     pub(crate) name: Vec<u8>,
     #[serde(flatten)]
     pub(crate) totals: T,
 }
 
-impl<T: Ord + Copy> Group<T> {
+impl<T: Ord + Copy> KeyGroup<T> {
     /// Returns the `limit` groups with the highest scores. Ties are in name order.
     pub(crate) fn rank(groups: &KeyList<T>, limit: usize, score: fn(&T) -> u64) -> Vec<Self> {
         let mut ranking = Ranking::new(limit);
@@ -89,7 +89,7 @@ mod tests {
             ((0, Grouping::Namespace), "/registry/minions/a", "(cluster-scoped)"),
             ((0, Grouping::Namespace), "flat", "(not Kubernetes)"),
         ] {
-            let selector = Selector::prefix(&key.as_bytes()[..skip]);
+            let selector = KeySelector::prefix(&key.as_bytes()[..skip]);
             assert_eq!(grouping.group_of(key.as_bytes(), &selector), group.as_bytes(), "{key}");
         }
     }

@@ -9,7 +9,7 @@ use std::collections::{HashMap, HashSet};
 use serde_json::Value;
 
 use super::decode_under;
-use crate::keys::kubernetes::{Decoder, Root};
+use crate::keys::kubernetes::{KubernetesRoot, ObjectDecoder};
 use crate::pb::mvccpb::KeyValue;
 
 /// A `managedFields` entry. A field that the entry lacks is empty.
@@ -61,8 +61,8 @@ enum Predecessor {
 
 /// Takes the values of one key after another, each key's oldest first.
 pub(crate) struct ClientTracker<'a> {
-    root: &'a Root,
-    decoder: &'a Decoder,
+    root: &'a KubernetesRoot,
+    decoder: &'a ObjectDecoder,
     key: Vec<u8>,
     state: KeyState,
 }
@@ -84,7 +84,7 @@ struct KeyState {
 }
 
 impl<'a> ClientTracker<'a> {
-    pub(crate) fn new(root: &'a Root, decoder: &'a Decoder) -> Self {
+    pub(crate) fn new(root: &'a KubernetesRoot, decoder: &'a ObjectDecoder) -> Self {
         Self { root, decoder, key: Vec::new(), state: KeyState::default() }
     }
 

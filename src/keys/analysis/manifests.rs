@@ -7,18 +7,20 @@ use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::sync::{Mutex, PoisonError};
 
 use super::audit::NOT_AN_OBJECT;
-use super::{Fetch, ObjectFilter, OnProgress, Selector, Source, SourceError, map_pairs};
+use super::{Fetch, KeySelector, KeySource, ObjectFilter, OnProgress, SourceError, map_pairs};
 use crate::keys::kubernetes::manifest::{
-    Object, Omission, Owners, clean, convert_built_in, convert_custom, is_runtime_state,
+    ManifestObject, Omission, Owners, clean, convert_built_in, convert_custom, is_runtime_state,
 };
-use crate::keys::kubernetes::{Decoder, Defect, Root, Warning, validate};
+use crate::keys::kubernetes::{
+    DecodeWarning, KubernetesRoot, ObjectDecoder, ObjectDefect, validate,
+};
 use crate::pb::mvccpb::KeyValue;
 
 const DEFINITIONS: &str = "apiextensions.k8s.io/customresourcedefinitions";
 
 #[derive(Debug)]
-pub(crate) struct Manifest {
-    pub(crate) object: Object,
+pub(crate) struct CollectedManifest {
+    pub(crate) object: ManifestObject,
     pub(crate) warnings: Vec<String>,
     /// Whether the selector matches the object.
     pub(crate) is_selected: bool,
@@ -31,9 +33,9 @@ pub(crate) struct Manifest {
     definition: Option<String>,
 }
 
-impl Manifest {
+impl CollectedManifest {
     /// Returns the keys of the objects that this manifest needs.
-    fn dependencies(&self, root: &Root) -> Vec<Vec<u8>> {
+    fn dependencies(&self, root: &KubernetesRoot) -> Vec<Vec<u8>> {
         let root = match root.prefixes().find(|root| self.key.starts_with(root)) {
             Some(b"/openshift.io/") => &b"/kubernetes.io/"[..],
             root => root.unwrap_or_default(),
@@ -49,42 +51,42 @@ impl Manifest {
 #[derive(Debug, Default)]
 pub(crate) struct Manifests {
     /// In the order in which the objects must be created.
-    pub(crate) manifests: Vec<Manifest>,
+    pub(crate) manifests: Vec<CollectedManifest>,
     /// The keys that were left out on purpose, by reason and resource.
     pub(crate) omitted: BTreeMap<Omission, BTreeMap<String, Vec<Vec<u8>>>>,
     /// The keys that could not be decoded, each with its error.
     pub(crate) unreadable: Vec<(Vec<u8>, String)>,
 }
 
-pub(crate) struct Collector<'a> {
-    pub(crate) source: &'a dyn Source,
-    pub(crate) selector: &'a Selector,
-    pub(crate) decoder: &'a Decoder,
+pub(crate) struct ManifestCollector<'a> {
+    pub(crate) source: &'a dyn KeySource,
+    pub(crate) selector: &'a KeySelector,
+    pub(crate) decoder: &'a ObjectDecoder,
     pub(crate) skip_secrets: bool,
     pub(crate) progress: OnProgress<'a>,
 }
 
-/// The part of a [`Collector`] that its threads share.
+/// The part of a [`ManifestCollector`] that its threads share.
 struct Reader<'a> {
-    selector: &'a Selector,
-    decoder: &'a Decoder,
+    selector: &'a KeySelector,
+    decoder: &'a ObjectDecoder,
     skip_secrets: bool,
 }
 
 enum Reading {
-    Decoded { object: Object, has_unknown_fields: bool },
+    Decoded { object: ManifestObject, has_unknown_fields: bool },
     Omitted(Omission),
     Unreadable(String),
 }
 
 /// What becomes of one key.
 enum Outcome {
-    Manifest(Manifest),
+    Manifest(CollectedManifest),
     Omitted { omission: Omission, resource: String, key: Vec<u8> },
     Unreadable { key: Vec<u8>, error: String },
 }
 
-impl Collector<'_> {
+impl ManifestCollector<'_> {
     pub(crate) fn collect(&self) -> Result<Manifests, SourceError> {
         let owners = self.find_owners()?;
         let mut result = Manifests::default();
@@ -98,7 +100,7 @@ impl Collector<'_> {
             .cloned()
             .collect();
         if !missing.is_empty() {
-            let missing = Selector::new(Vec::new(), missing, ObjectFilter::default());
+            let missing = KeySelector::new(Vec::new(), missing, ObjectFilter::default());
             // These keys are outside the selection, so a denial says nothing about the selection.
             let failed = |error| {
                 SourceError::other(format!("cannot read the dependencies ({missing}): {error}"))
@@ -132,7 +134,7 @@ impl Collector<'_> {
 
     fn add(
         &self,
-        keys: &Selector,
+        keys: &KeySelector,
         owners: &Owners,
         result: &mut Manifests,
     ) -> Result<(), SourceError> {
@@ -170,12 +172,14 @@ impl Reader<'_> {
         }
         match self.decoder.decode(&pair.key, &pair.value, 0) {
             Ok(Some(decoded)) => match decoded.warnings.first() {
-                first @ (None | Some(Warning::UnknownField { .. })) => {
+                first @ (None | Some(DecodeWarning::UnknownField { .. })) => {
                     // A manifest needs neither a namespace nor a UID.
                     let mut defects = validate(Some(&key), &decoded.object).into_iter();
-                    match defects.find(|it| !matches!(it, Defect::NoNamespace | Defect::NoUid)) {
+                    match defects
+                        .find(|it| !matches!(it, ObjectDefect::NoNamespace | ObjectDefect::NoUid))
+                    {
                         None => Reading::Decoded {
-                            object: Object(decoded.object),
+                            object: ManifestObject(decoded.object),
                             has_unknown_fields: first.is_some(),
                         },
                         Some(defect) => Reading::Unreadable(defect.to_string()),
@@ -202,7 +206,7 @@ impl Reader<'_> {
                 None => {
                     let mut warnings = Vec::from_iter(convert_built_in(&mut object));
                     warnings.extend(clean(&mut object, has_unknown_fields));
-                    return Outcome::Manifest(Manifest {
+                    return Outcome::Manifest(CollectedManifest {
                         definition: object.built_in_kind().is_empty().then_some(resource),
                         is_selected: self.selector.contains(&key),
                         is_dependency: false,
@@ -218,7 +222,7 @@ impl Reader<'_> {
     }
 }
 
-fn apply_definitions(manifests: &mut [Manifest]) {
+fn apply_definitions(manifests: &mut [CollectedManifest]) {
     let (custom, built_in): (Vec<_>, Vec<_>) =
         manifests.iter_mut().partition(|manifest| manifest.definition.is_some());
     let definitions: HashMap<_, _> = built_in
@@ -226,7 +230,7 @@ fn apply_definitions(manifests: &mut [Manifest]) {
         .filter(|manifest| manifest.object.built_in_kind() == "CustomResourceDefinition")
         .map(|manifest| (manifest.object.name(), &manifest.object))
         .collect();
-    for Manifest { object, definition, warnings, .. } in custom {
+    for CollectedManifest { object, definition, warnings, .. } in custom {
         warnings.extend(match definition.as_deref().and_then(|name| definitions.get(name)) {
             Some(definition) => convert_custom(object, definition),
             None => Some("its CRD was not found; install that first".to_owned()),

@@ -3,7 +3,7 @@
 use crate::format::mvcc::range_order::prefix_end;
 
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) enum Scope {
+pub(crate) enum KeyScope {
     Key(Vec<u8>),
     /// The empty prefix matches every key.
     Prefix(Vec<u8>),
@@ -11,7 +11,7 @@ pub(crate) enum Scope {
     Range(Vec<u8>, Option<Vec<u8>>),
 }
 
-impl Scope {
+impl KeyScope {
     /// Returns `None` if the range is empty.
     pub(crate) fn range(start: &[u8], end: Option<Vec<u8>>) -> Option<Self> {
         end.as_deref().is_none_or(|end| start < end).then(|| Self::Range(start.to_vec(), end))
@@ -95,9 +95,9 @@ mod tests {
 
     use super::*;
 
-    fn scopes() -> impl Strategy<Value = Vec<Scope>> {
-        let scope = prop_oneof![key().prop_map(Scope::Key), key().prop_map(Scope::Prefix)];
-        vec(scope, 0..6).prop_map(Scope::disjoint)
+    fn scopes() -> impl Strategy<Value = Vec<KeyScope>> {
+        let scope = prop_oneof![key().prop_map(KeyScope::Key), key().prop_map(KeyScope::Prefix)];
+        vec(scope, 0..6).prop_map(KeyScope::disjoint)
     }
 
     fn key() -> impl Strategy<Value = Vec<u8>> {
@@ -111,10 +111,10 @@ mod tests {
             b in scopes(),
             keys in vec(key(), 30),
         ) {
-            let both = Scope::intersect_all(&a, &b);
-            let only_a = Scope::intersect_all(&a, &Scope::complement(&b));
+            let both = KeyScope::intersect_all(&a, &b);
+            let only_a = KeyScope::intersect_all(&a, &KeyScope::complement(&b));
             for key in keys {
-                let times = |scopes: &[Scope]| scopes.iter().filter(|it| it.contains(&key)).count();
+                let times = |scopes: &[KeyScope]| scopes.iter().filter(|it| it.contains(&key)).count();
                 assert_eq!(times(&both), times(&a) * times(&b));
                 assert_eq!(times(&only_a), times(&a) - times(&both));
             }

@@ -21,7 +21,7 @@ const GROWTH: u32 = 4;
 
 /// Why a search ended before the end of its value.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
-pub(crate) enum Limit {
+pub(crate) enum SearchLimit {
     #[error("its fields expand to more than {} MiB of lines", MAX_LINE_BYTES >> 20)]
     Size,
     #[error("the pattern needs more than {} s for one value", MAX_CPU_TIME.as_secs())]
@@ -50,19 +50,19 @@ pub(super) struct Budget {
 
 impl Budget {
     /// Accounts for a line that is built from a field's path.
-    pub(super) fn add_line(&mut self, length: usize) -> Result<(), Limit> {
+    pub(super) fn add_line(&mut self, length: usize) -> Result<(), SearchLimit> {
         self.line_bytes += length;
-        if self.line_bytes > MAX_LINE_BYTES { Err(Limit::Size) } else { Ok(()) }
+        if self.line_bytes > MAX_LINE_BYTES { Err(SearchLimit::Size) } else { Ok(()) }
     }
 
     /// Accounts for a pass over `length` bytes that is about to start.
-    pub(super) fn add_pass(&mut self, length: usize) -> Result<(), Limit> {
+    pub(super) fn add_pass(&mut self, length: usize) -> Result<(), SearchLimit> {
         self.untimed_bytes += length + 1;
         if self.untimed_bytes < CLOCK_INTERVAL {
             return Ok(());
         }
         self.untimed_bytes = 0;
-        if self.spent() > MAX_CPU_TIME { Err(Limit::Time) } else { Ok(()) }
+        if self.spent() > MAX_CPU_TIME { Err(SearchLimit::Time) } else { Ok(()) }
     }
 
     /// Like `regex.is_match(text)`, but fails early if that would exceed the time limit.
@@ -72,7 +72,7 @@ impl Budget {
         regex: &Regex,
         first_prefix: usize,
         text: &[u8],
-    ) -> Result<bool, Limit> {
+    ) -> Result<bool, SearchLimit> {
         let mut length = first_prefix;
         while text.len() > 2 * length {
             let before = self.spent();
@@ -84,7 +84,7 @@ impl Budget {
             let next = text.len().min(length * GROWTH as usize);
             let growth = next.div_ceil(length) as u32;
             if after + after.saturating_sub(before) * growth > MAX_CPU_TIME {
-                return Err(Limit::Time);
+                return Err(SearchLimit::Time);
             }
             length = next;
         }

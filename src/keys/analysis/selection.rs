@@ -2,13 +2,13 @@
 
 use std::fmt;
 
-use super::{Glob, GlobSet, Grouping, Patterns, Scope};
-use crate::keys::kubernetes::{ObjectKey, ResourceName, Root};
+use super::{Glob, GlobSet, Grouping, KeyScope, Patterns};
+use crate::keys::kubernetes::{KubernetesRoot, ObjectKey, ResourceName};
 
 /// Selects Kubernetes objects by their keys. An empty list accepts everything.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct ObjectFilter {
-    pub(crate) root: Root,
+    pub(crate) root: KubernetesRoot,
     pub(crate) namespaces: Vec<String>,
     pub(crate) resources: Vec<ResourceName>,
 }
@@ -31,17 +31,17 @@ impl ObjectFilter {
     }
 
     /// Returns the scopes that hold the objects of `object`'s resource that pass this filter.
-    pub(crate) fn scopes_of_resource(&self, object: &ObjectKey<'_>) -> Vec<Scope> {
+    pub(crate) fn scopes_of_resource(&self, object: &ObjectKey<'_>) -> Vec<KeyScope> {
         if !self.has_resource(object) {
             return Vec::new();
         }
         if self.namespaces.is_empty() {
-            return vec![Scope::Prefix(object.collection.to_vec())];
+            return vec![KeyScope::Prefix(object.collection.to_vec())];
         }
         let scopes = self.namespaces.iter().flat_map(|namespace| {
             let key = [object.collection, namespace.as_bytes()].concat();
-            let contents = Scope::Prefix([&key[..], b"/"].concat());
-            object.is_namespace().then_some(Scope::Key(key)).into_iter().chain([contents])
+            let contents = KeyScope::Prefix([&key[..], b"/"].concat());
+            object.is_namespace().then_some(KeyScope::Key(key)).into_iter().chain([contents])
         });
         scopes.collect()
     }
@@ -50,18 +50,18 @@ impl ObjectFilter {
 /// The exact keys, plus the keys that have one of the prefixes and pass the object filter.
 /// Patterns narrow all of them.
 #[derive(Debug, Clone)]
-pub(crate) struct Selector {
+pub(crate) struct KeySelector {
     prefixes: Vec<Vec<u8>>,
     /// Sorted.
     keys: Vec<Vec<u8>>,
     objects: ObjectFilter,
-    scopes: Vec<Scope>,
+    scopes: Vec<KeyScope>,
     patterns: Patterns,
     /// The selector before the patterns narrowed it, if there are any.
     base: Option<Box<Self>>,
 }
 
-impl Selector {
+impl KeySelector {
     /// Creates a selector. Without prefixes, the object filter applies to all keys. If all three
     /// arguments are empty, every key is selected.
     pub(crate) fn new(
@@ -71,9 +71,9 @@ impl Selector {
     ) -> Self {
         keys.sort();
         keys.dedup();
-        let mut scopes: Vec<_> = prefixes.iter().cloned().map(Scope::Prefix).collect();
+        let mut scopes: Vec<_> = prefixes.iter().cloned().map(KeyScope::Prefix).collect();
         if scopes.is_empty() && (keys.is_empty() || objects.is_set()) {
-            scopes.push(Scope::Prefix(Vec::new()));
+            scopes.push(KeyScope::Prefix(Vec::new()));
         }
         if objects.is_set() {
             let roots = objects.root.prefixes();
@@ -81,14 +81,14 @@ impl Selector {
                 .flat_map(|root| scopes.iter().filter_map(|scope| scope.within(root)))
                 .collect();
         }
-        scopes.extend(keys.iter().cloned().map(Scope::Key));
-        let scopes = Scope::disjoint(scopes);
+        scopes.extend(keys.iter().cloned().map(KeyScope::Key));
+        let scopes = KeyScope::disjoint(scopes);
         Self { prefixes, keys, objects, scopes, patterns: Patterns::default(), base: None }
     }
 
     /// Selects the keys from `start` up to `end`, or to the end of the key space.
     pub(crate) fn range(start: &[u8], end: Option<Vec<u8>>) -> Self {
-        let scopes = Vec::from_iter(Scope::range(start, end));
+        let scopes = Vec::from_iter(KeyScope::range(start, end));
         Self { prefixes: Vec::new(), scopes, ..Self::all() }
     }
 
@@ -103,7 +103,7 @@ impl Selector {
     }
 
     /// Sets the Kubernetes root of a selector that has no object filter.
-    pub(crate) fn under(mut self, root: Root) -> Self {
+    pub(crate) fn under(mut self, root: KubernetesRoot) -> Self {
         self.objects.root = root;
         self
     }
@@ -132,8 +132,8 @@ impl Selector {
     }
 
     /// Limits the selector to some keys and prefixes.
-    pub(super) fn within(&self, starts: Vec<Scope>) -> Self {
-        let scopes = Scope::intersect_all(&self.scopes, &Scope::disjoint(starts));
+    pub(super) fn within(&self, starts: Vec<KeyScope>) -> Self {
+        let scopes = KeyScope::intersect_all(&self.scopes, &KeyScope::disjoint(starts));
         Self { scopes, ..self.clone() }
     }
 
@@ -171,7 +171,7 @@ impl Selector {
 
     pub(crate) fn is_all(&self) -> bool {
         self.base.is_none()
-            && matches!(&self.scopes[..], [Scope::Prefix(prefix)] if prefix.is_empty())
+            && matches!(&self.scopes[..], [KeyScope::Prefix(prefix)] if prefix.is_empty())
     }
 
     pub(crate) fn prefixes(&self) -> &[Vec<u8>] {
@@ -198,17 +198,17 @@ impl Selector {
 
     /// Returns sorted, disjoint scopes that hold all selected keys. The scopes may also hold keys
     /// that the object filter or a pattern rejects.
-    pub(crate) fn scopes(&self) -> &[Scope] {
+    pub(crate) fn scopes(&self) -> &[KeyScope] {
         &self.scopes
     }
 
     /// Limits the selector to `scopes`, which must be sorted and lie within the current scopes.
     #[cfg(feature = "browse")]
-    pub(crate) fn restricted_to(&self, scopes: Vec<Scope>) -> Self {
+    pub(crate) fn restricted_to(&self, scopes: Vec<KeyScope>) -> Self {
         Self { scopes, ..self.clone() }
     }
 
-    pub(crate) fn scope_of(&self, key: &[u8]) -> Option<&Scope> {
+    pub(crate) fn scope_of(&self, key: &[u8]) -> Option<&KeyScope> {
         let candidate = match &self.scopes[..] {
             [only] => only,
             scopes => scopes[..scopes.partition_point(|scope| scope.start() <= key)].last()?,
@@ -218,12 +218,12 @@ impl Selector {
 
     /// Returns a scope that holds the selected key `key`, and only selected keys. The selector
     /// must have no patterns.
-    pub(crate) fn exact_scope_of(&self, key: &[u8]) -> Scope {
-        self.widest_exact_scope(key).unwrap_or_else(|| Scope::Key(key.to_vec()))
+    pub(crate) fn exact_scope_of(&self, key: &[u8]) -> KeyScope {
+        self.widest_exact_scope(key).unwrap_or_else(|| KeyScope::Key(key.to_vec()))
     }
 
     /// Like [`Self::exact_scope_of`], but returns `None` instead of falling back to the key itself.
-    fn widest_exact_scope(&self, key: &[u8]) -> Option<Scope> {
+    fn widest_exact_scope(&self, key: &[u8]) -> Option<KeyScope> {
         let outer = self.scope_of(key)?;
         if !self.objects.is_set() {
             return Some(outer.clone());
@@ -231,7 +231,7 @@ impl Selector {
         let object = self.root().parse(key).filter(|object| self.root().is_certain(object))?;
         let mut scopes = self.objects.scopes_of_resource(&object).into_iter();
         let inner =
-            scopes.find(|scope| matches!(scope, Scope::Prefix(_)) && scope.contains(key))?;
+            scopes.find(|scope| matches!(scope, KeyScope::Prefix(_)) && scope.contains(key))?;
         outer.within(inner.start())
     }
 
@@ -240,12 +240,12 @@ impl Selector {
     pub(crate) fn with_resource(&self, name: ResourceName) -> Self {
         let objects = ObjectFilter { resources: vec![name], ..self.objects.clone() };
         let within = |root| self.scopes.iter().filter_map(move |scope| scope.within(root));
-        let scopes = Scope::disjoint(self.root().prefixes().flat_map(within).collect());
+        let scopes = KeyScope::disjoint(self.root().prefixes().flat_map(within).collect());
         Self { keys: Vec::new(), objects, scopes, ..self.clone() }
     }
 
     /// Returns whether a scope is included only because the cluster might be OpenShift.
-    pub(crate) fn is_speculative(&self, scope: &Scope) -> bool {
+    pub(crate) fn is_speculative(&self, scope: &KeyScope) -> bool {
         let scope = self.without_patterns().scope_of(scope.start()).unwrap_or(scope);
         self.objects.is_set()
             && self.prefixes.is_empty()
@@ -257,12 +257,12 @@ impl Selector {
         &self.objects
     }
 
-    pub(crate) fn root(&self) -> &Root {
+    pub(crate) fn root(&self) -> &KubernetesRoot {
         &self.objects.root
     }
 }
 
-impl fmt::Display for Selector {
+impl fmt::Display for KeySelector {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         if let Some(base) = &self.base {
             let Patterns { globs, exclusions } = &self.patterns;
@@ -279,7 +279,7 @@ impl fmt::Display for Selector {
             return f.write_str("all keys");
         }
         let part = |label: &str, text: &[u8]| format!("{label} \"{}\"", text.escape_ascii());
-        if let [Scope::Range(start, end)] = &self.scopes[..] {
+        if let [KeyScope::Range(start, end)] = &self.scopes[..] {
             let end = end.as_ref().map(|end| part(" up to", end)).unwrap_or_default();
             return write!(f, "{}{end}", part("range from", start));
         }
@@ -297,8 +297,8 @@ impl fmt::Display for Selector {
 
 /// The keys to count, and how to summarize them.
 #[derive(Debug, Clone)]
-pub(crate) struct Query {
-    pub(crate) selector: Selector,
+pub(crate) struct UsageQuery {
+    pub(crate) selector: KeySelector,
     pub(crate) grouping: Grouping,
     /// The maximum length of each ranked list.
     pub(crate) limit: usize,
@@ -318,7 +318,7 @@ mod tests {
             key in vec(0..2u8, 1..5),
         ) {
             let expected = keys.contains(&key) || prefixes.iter().any(|prefix| key.starts_with(prefix));
-            let selector = Selector::new(prefixes, keys, ObjectFilter::default());
+            let selector = KeySelector::new(prefixes, keys, ObjectFilter::default());
             assert_eq!(selector.contains(&key), expected);
             let scopes = selector.scopes().iter().filter(|scope| scope.contains(&key));
             assert_eq!(scopes.count(), usize::from(expected));

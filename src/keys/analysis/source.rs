@@ -5,7 +5,7 @@ use std::io;
 
 use bytes::Bytes;
 
-use super::{NO_PROGRESS, OnProgress, Selector};
+use super::{KeySelector, NO_PROGRESS, OnProgress};
 use crate::pb::mvccpb::{Event, KeyValue};
 
 /// A failed analysis.
@@ -26,7 +26,7 @@ impl SourceError {
 }
 
 /// Items that are read on demand. Do not continue after an error.
-pub(crate) type Stream<'a, T> = Box<dyn Iterator<Item = Result<T, SourceError>> + 'a>;
+pub(crate) type SourceStream<'a, T> = Box<dyn Iterator<Item = Result<T, SourceError>> + 'a>;
 
 /// Decides from a key, its value and its mod revision whether a scan returns the pair.
 pub(crate) type Predicate<'a> = &'a (dyn Fn(&[u8], &[u8], i64) -> bool + Sync);
@@ -92,36 +92,36 @@ impl PastValue {
 }
 
 /// A deleted key.
-pub(crate) struct Deletion<'a> {
+pub(crate) struct KeyDeletion<'a> {
     pub(crate) last: PastValue,
     /// `None` if the revision cannot be determined.
     pub(crate) deleted_revision: Option<i64>,
     /// The retained values before `last`, newest first, back to the key's creation.
-    pub(crate) earlier: Stream<'a, PastValue>,
+    pub(crate) earlier: SourceStream<'a, PastValue>,
 }
 
 pub(crate) struct Deletions<'a> {
     /// In key order.
-    pub(crate) keys: Stream<'a, Deletion<'a>>,
+    pub(crate) keys: SourceStream<'a, KeyDeletion<'a>>,
     /// The number of deleted keys that `keys` omits because their last value was compacted.
     pub(crate) compacted: u64,
 }
 
 /// A key space at one revision. Every method blocks, so do not call it from async code.
-pub(crate) trait Source {
+pub(crate) trait KeySource {
     /// Returns the revision that all reads use.
     fn revision(&self) -> i64;
 
     /// Returns the selected keys in key order, each once.
     fn scan<'a>(
         &'a self,
-        selector: &'a Selector,
+        selector: &'a KeySelector,
         fetch: Fetch<'a>,
         progress: OnProgress<'a>,
-    ) -> Result<Stream<'a, KeyValue>, SourceError>;
+    ) -> Result<SourceStream<'a, KeyValue>, SourceError>;
 
     /// Returns whether no key is selected.
-    fn is_empty_in(&self, selector: &Selector) -> Result<bool, SourceError> {
+    fn is_empty_in(&self, selector: &KeySelector) -> Result<bool, SourceError> {
         Ok(self.scan(selector, Fetch::Keys, NO_PROGRESS)?.next().transpose()?.is_none())
     }
 
@@ -129,27 +129,27 @@ pub(crate) trait Source {
     /// then by revision.
     fn changes(
         &self,
-        selector: &Selector,
+        selector: &KeySelector,
         progress: OnProgress<'_>,
     ) -> Result<KeyHistory<'_>, SourceError>;
 
     /// Returns the changes of one key.
     fn history(&self, key: &[u8], progress: OnProgress<'_>) -> Result<KeyHistory<'_>, SourceError> {
-        self.changes(&Selector::key(key), progress)
+        self.changes(&KeySelector::key(key), progress)
     }
 
     /// Returns the selected keys whose last retained change is a deletion.
     fn deleted<'a>(
         &'a self,
-        selector: &'a Selector,
+        selector: &'a KeySelector,
         progress: OnProgress<'a>,
     ) -> Result<Deletions<'a>, SourceError>;
 
-    /// Like [`Source::deleted`], without the values.
+    /// Like [`KeySource::deleted`], without the values.
     fn deleted_keys<'a>(
         &'a self,
-        selector: &'a Selector,
-    ) -> Result<Stream<'a, Bytes>, SourceError> {
+        selector: &'a KeySelector,
+    ) -> Result<SourceStream<'a, Bytes>, SourceError> {
         Ok(Box::new(self.deleted(selector, NO_PROGRESS)?.keys.map(|it| Ok(it?.last.pair.key))))
     }
 
@@ -168,7 +168,7 @@ pub(crate) trait Source {
     /// so the result does not depend on the source's revision.
     fn lease_ttl(&self, id: i64) -> Result<Option<i64>, SourceError>;
 
-    /// Like [`Source::lease_ttl`], for each of `ids`. A cluster looks them up concurrently.
+    /// Like [`KeySource::lease_ttl`], for each of `ids`. A cluster looks them up concurrently.
     fn lease_ttls(&self, ids: &[i64]) -> Result<Vec<Option<i64>>, SourceError> {
         ids.iter().map(|id| self.lease_ttl(*id)).collect()
     }

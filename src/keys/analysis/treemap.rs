@@ -3,7 +3,7 @@
 use std::collections::HashMap;
 
 use super::grouping::prefixes;
-use super::{KeyList, Ranking, Usage};
+use super::{KeyList, Ranking, UsageTotals};
 
 #[derive(Debug, PartialEq, Eq)]
 pub(crate) struct TreeNode {
@@ -12,27 +12,27 @@ pub(crate) struct TreeNode {
     /// The part of the name that follows the parent's name.
     pub(crate) segment: Vec<u8>,
     /// The total usage, including that of descendants that the tree omits.
-    pub(crate) usage: Usage,
+    pub(crate) usage: UsageTotals,
 }
 
 /// Returns the `limit` largest prefixes of `groups`, followed by a leaf for each of `keys`.
 pub(crate) fn prefix_tree<'k>(
-    mut groups: KeyList<Usage>,
-    keys: impl Iterator<Item = (&'k [u8], Usage)>,
+    mut groups: KeyList<UsageTotals>,
+    keys: impl Iterator<Item = (&'k [u8], UsageTotals)>,
     delimiter: u8,
     limit: usize,
 ) -> Vec<TreeNode> {
     // Visit the groups in sorted order. A prefix's total is then final once a group no longer
     // starts with that prefix, so `open` holds only the prefixes of the current group.
     groups.sort();
-    let mut open: Vec<(&[u8], Usage)> = vec![(b"", Usage::default())];
+    let mut open: Vec<(&[u8], UsageTotals)> = vec![(b"", UsageTotals::default())];
     let mut largest = Ranking::new(limit);
     for (name, usage) in groups.iter() {
         while let Some(closed) = open.pop_if(|(prefix, _)| !name.starts_with(prefix)) {
             largest.offer(closed.1.bytes(), || closed);
         }
         let new = prefixes(name, delimiter).skip(open.len() - 1);
-        open.extend(new.map(|prefix| (prefix, Usage::default())));
+        open.extend(new.map(|prefix| (prefix, UsageTotals::default())));
         open.iter_mut().for_each(|(_, total)| *total += *usage);
     }
     open.into_iter().for_each(|closed| largest.offer(closed.1.bytes(), || closed));
@@ -61,7 +61,7 @@ mod tests {
 
     #[test]
     fn pruned_prefixes_count_toward_their_parents() {
-        let usage = |live_bytes| Usage { live_bytes, ..Usage::default() };
+        let usage = |live_bytes| UsageTotals { live_bytes, ..UsageTotals::default() };
         let mut groups = KeyList::default();
         for (name, bytes) in [("/a/y/", 2), ("b/", 1), ("/a/x/", 10), ("", 4)] {
             groups.push(name.as_bytes(), usage(bytes));

@@ -4,12 +4,12 @@
 //! the key when the finalizers are done. If an object is restored with that field set, Kubernetes
 //! deletes it again.
 
-use super::{Deletion, PastValue, SourceError};
-use crate::keys::kubernetes::{DecodeError, Decoder};
+use super::{KeyDeletion, PastValue, SourceError};
+use crate::keys::kubernetes::{DecodeError, ObjectDecoder};
 
 /// Which value was chosen.
 #[derive(Debug)]
-pub(crate) enum Choice {
+pub(crate) enum ChosenValue {
     /// The last value, which has no `deletionTimestamp`.
     Last,
     /// The newest value without a `deletionTimestamp`.
@@ -21,27 +21,27 @@ pub(crate) enum Choice {
 }
 
 pub(crate) fn undelete(
-    deletion: Deletion<'_>,
-    decoder: &Decoder,
-) -> Result<(PastValue, Choice), SourceError> {
+    deletion: KeyDeletion<'_>,
+    decoder: &ObjectDecoder,
+) -> Result<(PastValue, ChosenValue), SourceError> {
     match is_terminating(&deletion.last, decoder) {
         Ok(true) => {}
-        Ok(false) => return Ok((deletion.last, Choice::Last)),
-        Err(error) => return Ok((deletion.last, Choice::Unchecked(error))),
+        Ok(false) => return Ok((deletion.last, ChosenValue::Last)),
+        Err(error) => return Ok((deletion.last, ChosenValue::Unchecked(error))),
     }
     for value in deletion.earlier {
         let value = value?;
         match is_terminating(&value, decoder) {
             Ok(true) => {}
-            Ok(false) => return Ok((value, Choice::Earlier)),
+            Ok(false) => return Ok((value, ChosenValue::Earlier)),
             // Stop at an undecodable value, because skipping it could restore an outdated one.
             Err(_) => break,
         }
     }
-    Ok((deletion.last, Choice::Terminating))
+    Ok((deletion.last, ChosenValue::Terminating))
 }
 
-fn is_terminating(value: &PastValue, decoder: &Decoder) -> Result<bool, DecodeError> {
+fn is_terminating(value: &PastValue, decoder: &ObjectDecoder) -> Result<bool, DecodeError> {
     let decoded = decoder.decode(&value.pair.key, &value.pair.value, 0)?;
     Ok(decoded.is_some_and(|decoded| !decoded.object["metadata"]["deletionTimestamp"].is_null()))
 }

@@ -4,10 +4,12 @@ use std::ops::AddAssign;
 
 use serde::Serialize;
 
-use super::{Fetch, Group, KeyList, KeyMap, OnProgress, Query, Ranking, Source, SourceError, json};
+use super::{
+    Fetch, KeyGroup, KeyList, KeyMap, KeySource, OnProgress, Ranking, SourceError, UsageQuery, json,
+};
 
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Serialize)]
-pub(crate) struct Usage {
+pub(crate) struct UsageTotals {
     /// Keys that exist.
     pub(crate) keys: u64,
     /// The size of their newest revisions.
@@ -19,13 +21,13 @@ pub(crate) struct Usage {
     pub(crate) tombstones: u64,
 }
 
-impl Usage {
+impl UsageTotals {
     pub(crate) fn bytes(&self) -> u64 {
         self.live_bytes + self.history_bytes
     }
 }
 
-impl AddAssign for Usage {
+impl AddAssign for UsageTotals {
     fn add_assign(&mut self, other: Self) {
         self.keys += other.keys;
         self.live_bytes += other.live_bytes;
@@ -47,55 +49,58 @@ pub(crate) struct LargeKey {
 
 #[derive(Debug, Serialize)]
 pub(crate) struct UsageSummary {
-    pub(crate) total: Usage,
+    pub(crate) total: UsageTotals,
     pub(crate) by: &'static str,
     /// The number of groups before the limit is applied.
     pub(crate) group_count: usize,
-    pub(crate) groups: Vec<Group<Usage>>,
+    pub(crate) groups: Vec<KeyGroup<UsageTotals>>,
     pub(crate) largest: Vec<LargeKey>,
     #[serde(skip)]
-    pub(crate) all_groups: KeyList<Usage>,
+    pub(crate) all_groups: KeyList<UsageTotals>,
 }
 
 /// Adds up revisions in any order. Memory use grows only with the number of groups.
 #[derive(Debug)]
 pub(crate) struct UsageCounter<'q> {
-    query: &'q Query,
-    groups: KeyMap<Usage>,
+    query: &'q UsageQuery,
+    groups: KeyMap<UsageTotals>,
     largest: Ranking<LargeKey>,
 }
 
 impl<'q> UsageCounter<'q> {
-    pub(crate) fn new(query: &'q Query) -> Self {
+    pub(crate) fn new(query: &'q UsageQuery) -> Self {
         Self { query, groups: KeyMap::default(), largest: Ranking::new(query.limit) }
     }
 
     /// Counts the newest revision of a key that exists.
     pub(crate) fn add_live(&mut self, key: &[u8], live_bytes: u64, version: i64) {
-        self.add(key, Usage { keys: 1, live_bytes, revisions: 1, ..Usage::default() });
+        self.add(key, UsageTotals { keys: 1, live_bytes, revisions: 1, ..UsageTotals::default() });
         self.largest.offer(live_bytes, || LargeKey { key: key.to_vec(), live_bytes, version });
     }
 
     /// Counts an older revision or a tombstone.
     pub(crate) fn add_history(&mut self, key: &[u8], history_bytes: u64, tombstone: bool) {
         let tombstones = tombstone.into();
-        self.add(key, Usage { history_bytes, revisions: 1, tombstones, ..Usage::default() });
+        self.add(
+            key,
+            UsageTotals { history_bytes, revisions: 1, tombstones, ..UsageTotals::default() },
+        );
     }
 
-    fn add(&mut self, key: &[u8], usage: Usage) {
+    fn add(&mut self, key: &[u8], usage: UsageTotals) {
         *self.groups.entry(&self.query.grouping.group_of(key, &self.query.selector)) += usage;
     }
 
     pub(crate) fn finish(self) -> UsageSummary {
         let all_groups = self.groups.into_list();
         let group_count = all_groups.iter().len();
-        let mut total = Usage::default();
+        let mut total = UsageTotals::default();
         all_groups.iter().for_each(|(_, usage)| total += *usage);
         UsageSummary {
             total,
             by: self.query.grouping.name(),
             group_count,
-            groups: Group::rank(&all_groups, self.query.limit, Usage::bytes),
+            groups: KeyGroup::rank(&all_groups, self.query.limit, UsageTotals::bytes),
             largest: self.largest.finish().collect(),
             all_groups,
         }
@@ -105,8 +110,8 @@ impl<'q> UsageCounter<'q> {
 /// Measures the keys that exist, without their history. Also returns the keys with the highest
 /// versions.
 pub(crate) fn live_usage(
-    source: &dyn Source,
-    query: &Query,
+    source: &dyn KeySource,
+    query: &UsageQuery,
     progress: OnProgress<'_>,
 ) -> Result<(UsageSummary, Vec<LargeKey>), SourceError> {
     let mut counter = UsageCounter::new(query);

@@ -8,7 +8,7 @@ use serde_json::Value;
 use super::encoder::put_bytes;
 use super::resource::is_built_in;
 use super::schema::SCHEMA;
-use super::{KeyName, Keyring, ObjectKey, cbor, encryption, mask_secret, protobuf};
+use super::{EncryptionKeyring, KeyName, ObjectKey, cbor, encryption, mask_secret, protobuf};
 use crate::pb::wire;
 
 /// The nesting limit for protobuf and CBOR. serde_json applies the same limit to JSON.
@@ -59,7 +59,7 @@ impl DecodeError {
 
 /// Why a decoded object has members that are named by field number.
 #[derive(Debug, PartialEq, Eq, PartialOrd, Ord, thiserror::Error)]
-pub(crate) enum Warning {
+pub(crate) enum DecodeWarning {
     #[error("the object is damaged: field {field} of {message} has the wrong wire type")]
     WireType { message: &'static str, field: &'static str },
     #[error("the object is damaged: {0} is not the kind of this resource")]
@@ -70,7 +70,7 @@ pub(crate) enum Warning {
     UnknownField { message: &'static str, number: u32 },
 }
 
-impl Warning {
+impl DecodeWarning {
     /// Returns whether the API server cannot read the object.
     pub(crate) fn is_damage(&self) -> bool {
         matches!(self, Self::WireType { .. } | Self::WrongKind(_))
@@ -78,20 +78,20 @@ impl Warning {
 }
 
 #[derive(Debug)]
-pub(crate) struct Decoded {
+pub(crate) struct DecodedObject {
     /// Members are sorted by name, as kubectl prints them. Secrets are not masked.
     pub(crate) object: Value,
     /// The most serious comes first.
-    pub(crate) warnings: BTreeSet<Warning>,
+    pub(crate) warnings: BTreeSet<DecodeWarning>,
 }
 
 #[derive(Debug, Default)]
-pub(crate) struct Decoder {
-    keyring: Keyring,
+pub(crate) struct ObjectDecoder {
+    keyring: EncryptionKeyring,
 }
 
-impl Decoder {
-    pub(crate) fn new(keyring: Keyring) -> Self {
+impl ObjectDecoder {
+    pub(crate) fn new(keyring: EncryptionKeyring) -> Self {
         Self { keyring }
     }
 
@@ -130,7 +130,7 @@ impl Decoder {
         key: &[u8],
         value: &[u8],
         mod_revision: i64,
-    ) -> Result<Option<Decoded>, DecodeError> {
+    ) -> Result<Option<DecodedObject>, DecodeError> {
         let decoded = match value.strip_prefix(encryption::MAGIC) {
             Some(encrypted) => {
                 self.keyring.decrypt(key, encrypted, |plain| parse(plain).transpose())?.map(Some)
@@ -152,12 +152,12 @@ impl Decoder {
         };
         // A newer cluster can store a known resource in a new version, but not as a new kind.
         let text = |name: &str| decoded.object[name].as_str().unwrap_or_default();
-        if let Some(Warning::UnknownKind(kind)) = decoded.warnings.first()
+        if let Some(DecodeWarning::UnknownKind(kind)) = decoded.warnings.first()
             && ObjectKey::parse(key)
                 .is_some_and(|key| key.group.is_none() && is_built_in(key.resource))
             && !SCHEMA.group_has_kind(text("apiVersion"), text("kind"))
         {
-            decoded.warnings = [Warning::WrongKind(kind.clone())].into();
+            decoded.warnings = [DecodeWarning::WrongKind(kind.clone())].into();
         }
         if mod_revision > 0
             && let Some(Value::Object(metadata)) = decoded.object.get_mut("metadata")
@@ -169,7 +169,7 @@ impl Decoder {
     }
 }
 
-fn parse(value: &[u8]) -> Result<Option<Decoded>, DecodeError> {
+fn parse(value: &[u8]) -> Result<Option<DecodedObject>, DecodeError> {
     let mut warnings = BTreeSet::new();
     let object = if let Some(envelope) = value.strip_prefix(protobuf::MAGIC) {
         protobuf::decode(envelope, &mut warnings)?
@@ -181,7 +181,7 @@ fn parse(value: &[u8]) -> Result<Option<Decoded>, DecodeError> {
         return Ok(None);
     };
     let is_object = object["apiVersion"].is_string() && object["kind"].is_string();
-    Ok(is_object.then_some(Decoded { object, warnings }))
+    Ok(is_object.then_some(DecodedObject { object, warnings }))
 }
 
 /// Returns whether `bytes` contain the magic number of a format that people cannot read.
@@ -210,11 +210,11 @@ pub(crate) fn fuzz(data: &[u8]) {
         b"k8s:enc:aesgcm:v1:k:",
         b"k8s:enc:secretbox:v1:k:",
     ];
-    static DECODER: LazyLock<Decoder> = LazyLock::new(|| {
+    static DECODER: LazyLock<ObjectDecoder> = LazyLock::new(|| {
         let keys = format!("{{keys: [{{name: k, secret: {}=}}]}}", "A".repeat(43));
         let providers = format!("[{{aescbc: {keys}}}, {{aesgcm: {keys}}}, {{secretbox: {keys}}}]");
-        let keyring = Keyring::parse(&format!("resources: [{{providers: {providers}}}]"));
-        Decoder::new(keyring.expect("the configuration is valid"))
+        let keyring = EncryptionKeyring::parse(&format!("resources: [{{providers: {providers}}}]"));
+        ObjectDecoder::new(keyring.expect("the configuration is valid"))
     });
     let kinds = [("v1", "Pod"), ("v1", "Secret"), ("apiextensions.k8s.io/v1", CRD)];
     let objects = kinds.map(|(api_version, kind)| envelope(api_version, kind, data));
@@ -245,8 +245,8 @@ mod tests {
 
     use super::*;
 
-    fn decode(value: &[u8]) -> Result<Option<Decoded>, DecodeError> {
-        Decoder::default().decode(b"/registry/things/a", value, 7)
+    fn decode(value: &[u8]) -> Result<Option<DecodedObject>, DecodeError> {
+        ObjectDecoder::default().decode(b"/registry/things/a", value, 7)
     }
 
     /// A CRD whose only version has the given OpenAPI schema.
@@ -261,7 +261,7 @@ mod tests {
         let decoded = decode(&envelope("example.test/v1", "Route", &body)).unwrap().unwrap();
         assert_eq!(decoded.object["metadata"], json!({"name": "web", "resourceVersion": "7"}));
         assert_eq!(decoded.object["#2"], "spec");
-        let warning = Warning::UnknownKind("example.test/v1 Route".into());
+        let warning = DecodeWarning::UnknownKind("example.test/v1 Route".into());
         assert_eq!(decoded.warnings, [warning].into());
     }
 
@@ -271,10 +271,10 @@ mod tests {
         let decoded = decode(&envelope("v1", "ConfigMap", &body)).unwrap().unwrap();
         assert_eq!(decoded.object["metadata"]["name"], "a");
         let message = "core.v1.ConfigMap";
-        let mistyped = Warning::WireType { message, field: "immutable" };
+        let mistyped = DecodeWarning::WireType { message, field: "immutable" };
         assert_eq!(
             decoded.warnings,
-            [mistyped, Warning::UnknownField { message, number: 99 }].into()
+            [mistyped, DecodeWarning::UnknownField { message, number: 99 }].into()
         );
     }
 
@@ -303,7 +303,7 @@ mod tests {
     #[test]
     fn foreign_values_are_not_errors() {
         for value in [&b""[..], b"text", b"{\"a\":1}", b"{\"broken"] {
-            assert!(Decoder::default().decode(b"/app/a", value, 1).unwrap().is_none());
+            assert!(ObjectDecoder::default().decode(b"/app/a", value, 1).unwrap().is_none());
         }
     }
 

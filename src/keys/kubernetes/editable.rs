@@ -7,11 +7,11 @@ use std::collections::BTreeMap;
 
 use serde_json::Value;
 
-use super::encoder::{Document, EncodeError, Path, encode_protobuf};
+use super::encoder::{Document, ObjectEncodeError, Path, encode_protobuf};
 use super::protobuf::{MAGIC, decode_document};
 use super::raw::{Raw, RawFields};
 use super::schema::{Element, Rule, SCHEMA, Shape};
-use super::{DecodeError, Decoder, Warning};
+use super::{DecodeError, DecodeWarning, ObjectDecoder};
 
 /// Why an object cannot be written back completely.
 #[derive(Debug, thiserror::Error)]
@@ -19,9 +19,9 @@ pub(crate) enum NotEditable {
     #[error(transparent)]
     Decode(#[from] DecodeError),
     #[error(transparent)]
-    Incomplete(#[from] Warning),
+    Incomplete(#[from] DecodeWarning),
     #[error(transparent)]
-    Encode(#[from] EncodeError),
+    Encode(#[from] ObjectEncodeError),
     #[error("field {0} would not be written back as it is")]
     Lossy(String),
 }
@@ -40,7 +40,9 @@ impl Editable {
         if !value.starts_with(MAGIC) {
             return Ok(None);
         }
-        let Some(mut decoded) = Decoder::default().decode(key, value, 0)? else { return Ok(None) };
+        let Some(mut decoded) = ObjectDecoder::default().decode(key, value, 0)? else {
+            return Ok(None);
+        };
         if let Some(warning) = decoded.warnings.pop_first() {
             return Err(warning.into());
         }
@@ -55,7 +57,7 @@ impl Editable {
     }
 
     /// Encodes an edited object. An embedded document that did not change keeps its bytes.
-    pub(crate) fn encode(&self, edited: &Value) -> Result<Vec<u8>, EncodeError> {
+    pub(crate) fn encode(&self, edited: &Value) -> Result<Vec<u8>, ObjectEncodeError> {
         encode_protobuf(edited, &self.documents)
     }
 }

@@ -27,7 +27,7 @@ fn is_json_group(group: &str) -> bool {
 
 /// Why an object has no stored form. Messages never quote a field's value.
 #[derive(Debug, thiserror::Error)]
-pub(crate) enum EncodeError {
+pub(crate) enum ObjectEncodeError {
     #[error("the document is not a Kubernetes object: it needs apiVersion and kind")]
     NoKind,
     #[error("kind: unknown kind {0}")]
@@ -49,7 +49,7 @@ pub(crate) enum StoredAs {
 }
 
 /// Returns a stored form of `object` that the API server can read, without encryption.
-pub(crate) fn encode(object: &Value) -> Result<(Vec<u8>, StoredAs), EncodeError> {
+pub(crate) fn encode(object: &Value) -> Result<(Vec<u8>, StoredAs), ObjectEncodeError> {
     let [api_version, _] = type_of(object)?;
     let group = api_version.split_once('/').map_or("", |(group, _)| group);
     let json = || format!("{object}\n").into_bytes();
@@ -75,14 +75,14 @@ pub(super) type Document = (Value, Vec<u8>);
 pub(super) fn encode_protobuf(
     object: &Value,
     documents: &[Document],
-) -> Result<Vec<u8>, EncodeError> {
+) -> Result<Vec<u8>, ObjectEncodeError> {
     let [api_version, kind] = type_of(object)?;
-    let unknown = || EncodeError::UnknownKind(format!("{kind:?} in {api_version:?}"));
+    let unknown = || ObjectEncodeError::UnknownKind(format!("{kind:?} in {api_version:?}"));
     let index = SCHEMA.kind(api_version, kind).ok_or_else(unknown)?;
     if let Some((parents, name)) = find_masked(object) {
-        return Err(EncodeError::Masked(format!("{parents}{}", Step(name))));
+        return Err(ObjectEncodeError::Masked(format!("{parents}{}", Step(name))));
     }
-    let members = object.as_object().ok_or(EncodeError::NoKind)?;
+    let members = object.as_object().ok_or(ObjectEncodeError::NoKind)?;
     let body = Encoder { documents }.message(index, members, &Path::Root)?;
     let mut type_meta = Vec::new();
     put_bytes(1, api_version.as_bytes(), &mut type_meta);
@@ -94,8 +94,9 @@ pub(super) fn encode_protobuf(
     Ok(out)
 }
 
-fn type_of(object: &Value) -> Result<[&str; 2], EncodeError> {
-    let text = |name| object[name].as_str().filter(|it| !it.is_empty()).ok_or(EncodeError::NoKind);
+fn type_of(object: &Value) -> Result<[&str; 2], ObjectEncodeError> {
+    let text =
+        |name| object[name].as_str().filter(|it| !it.is_empty()).ok_or(ObjectEncodeError::NoKind);
     Ok([text("apiVersion")?, text("kind")?])
 }
 
@@ -112,7 +113,7 @@ impl<'a> Path<'a> {
         Self::Member(self, name)
     }
 
-    fn expected(&self, expected: &'static str, value: &Value) -> EncodeError {
+    fn expected(&self, expected: &'static str, value: &Value) -> ObjectEncodeError {
         let found = match value {
             Value::Null => "null",
             Value::Bool(_) => "a boolean",
@@ -123,7 +124,7 @@ impl<'a> Path<'a> {
             Value::Array(_) => "a list",
             Value::Object(_) => "a map",
         };
-        EncodeError::WrongType { path: self.to_string(), expected, found }
+        ObjectEncodeError::WrongType { path: self.to_string(), expected, found }
     }
 }
 
@@ -167,12 +168,12 @@ impl Encoder<'_> {
         index: usize,
         members: &Map<String, Value>,
         path: &Path<'_>,
-    ) -> Result<Vec<u8>, EncodeError> {
+    ) -> Result<Vec<u8>, ObjectEncodeError> {
         // Protobuf stores the type only in the envelope. JSON also has it in an embedded object,
         // such as a claim template.
         let is_type = |name: &str| matches!(name, "apiVersion" | "kind") && SCHEMA.is_kind(index);
         match members.keys().find(|name| !has_field(index, name) && !is_type(name)) {
-            Some(name) => Err(EncodeError::UnknownField(path.member(name).to_string())),
+            Some(name) => Err(ObjectEncodeError::UnknownField(path.member(name).to_string())),
             None => self.fields(index, members, path),
         }
     }
@@ -183,7 +184,7 @@ impl Encoder<'_> {
         index: usize,
         members: &Map<String, Value>,
         path: &Path<'_>,
-    ) -> Result<Vec<u8>, EncodeError> {
+    ) -> Result<Vec<u8>, ObjectEncodeError> {
         let mut out = Vec::new();
         for field in &SCHEMA.message(index).fields {
             if let (Rule::Inline, Element::Message(inline)) = (field.rule, field.element) {
@@ -203,7 +204,7 @@ impl Encoder<'_> {
         value: &Value,
         path: &Path<'_>,
         out: &mut Vec<u8>,
-    ) -> Result<(), EncodeError> {
+    ) -> Result<(), ObjectEncodeError> {
         let Field { number, element, .. } = *field;
         let prints_null = matches!(element, Element::Time | Element::MicroTime | Element::Json);
         match (field.shape, value) {
@@ -245,7 +246,7 @@ impl Encoder<'_> {
         value: &Value,
         path: &Path<'_>,
         out: &mut Vec<u8>,
-    ) -> Result<(), EncodeError> {
+    ) -> Result<(), ObjectEncodeError> {
         let mut body = Vec::new();
         match (element, value) {
             (Element::Message(index), Value::Object(members)) => {

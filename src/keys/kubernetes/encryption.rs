@@ -63,9 +63,9 @@ impl fmt::Display for KeyName {
 /// An unusable encryption configuration. The message never quotes a secret.
 #[derive(Debug, thiserror::Error)]
 #[error("{0}")]
-pub(crate) struct ConfigError(Diagnostic);
+pub(crate) struct EncryptionConfigError(Diagnostic);
 
-impl ConfigError {
+impl EncryptionConfigError {
     fn new(path: &Path, reason: &str) -> Self {
         let text = format!("cannot load the encryption configuration {}: {reason}", path.display());
         Self(
@@ -169,18 +169,18 @@ impl Entry {
 
 /// The local keys of an encryption configuration.
 #[derive(Debug, Default)]
-pub(crate) struct Keyring(Vec<Entry>);
+pub(crate) struct EncryptionKeyring(Vec<Entry>);
 
-impl Keyring {
+impl EncryptionKeyring {
     /// Reads a configuration in YAML or JSON.
-    pub(crate) fn load(path: &Path) -> Result<Self, ConfigError> {
+    pub(crate) fn load(path: &Path) -> Result<Self, EncryptionConfigError> {
         let keyring = match bounded::read_file(path, MAX_CONFIG_BYTES) {
             Ok(bytes) => decode_text(&bytes)
                 .ok_or_else(|| "it is not UTF-8 or UTF-16 text".to_owned())
                 .and_then(|text| Self::parse(&text)),
             Err(error) => Err(error.to_string()),
         };
-        keyring.map_err(|reason| ConfigError::new(path, &reason))
+        keyring.map_err(|reason| EncryptionConfigError::new(path, &reason))
     }
 
     pub(super) fn parse(text: &str) -> Result<Self, String> {
@@ -332,8 +332,8 @@ fn secretbox(secret: &[u8], _etcd_key: &[u8], payload: &[u8]) -> Option<Vec<u8>>
     XSalsa20Poly1305::new_from_slice(secret).ok()?.decrypt(&(*nonce).into(), ciphertext).ok()
 }
 
-impl From<ConfigError> for Diagnostic {
-    fn from(error: ConfigError) -> Self {
+impl From<EncryptionConfigError> for Diagnostic {
+    fn from(error: EncryptionConfigError) -> Self {
         error.0
     }
 }

@@ -13,14 +13,14 @@ const ROOTS: [&[u8]; 3] = [b"/registry/", b"/kubernetes.io/", b"/openshift.io/"]
 
 /// The prefixes under which API servers store objects: their `--etcd-prefix`.
 #[derive(Debug, Clone, Default)]
-pub(crate) struct Root {
+pub(crate) struct KubernetesRoot {
     /// Replaces the default roots unless it is empty. Longest first.
     custom: Vec<Vec<u8>>,
     /// Key prefixes under which the actual root may be longer than the listed one.
     uncertain: Vec<Vec<u8>>,
 }
 
-impl Root {
+impl KubernetesRoot {
     /// Adds missing slashes at both ends of each root, as the API server does.
     pub(crate) fn new(mut custom: Vec<Vec<u8>>) -> Self {
         for root in &mut custom {
@@ -37,7 +37,8 @@ impl Root {
 
     /// Returns the default roots, plus the roots that the key prefixes suggest.
     ///
-    /// A prefix does not show where its root ends, so [`Root::parse`] decides that for each key.
+    /// A prefix does not show where its root ends, so [`KubernetesRoot::parse`] decides that for
+    /// each key.
     pub(crate) fn for_prefixes(prefixes: &[Vec<u8>]) -> Self {
         let guessed: Vec<_> = prefixes.iter().filter_map(|prefix| Self::guess(prefix)).collect();
         let defaults = if guessed.is_empty() { &[][..] } else { &ROOTS };

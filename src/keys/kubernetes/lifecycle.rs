@@ -4,7 +4,7 @@ use serde_json::Value;
 
 use super::layout::skip_root;
 use super::storage::is_erased_on_release;
-use super::{Decoder, ObjectKey, Root, Storage, json_object, opaque_format};
+use super::{ClaimRelation, KubernetesRoot, ObjectDecoder, ObjectKey, json_object, opaque_format};
 
 /// What a stored value reveals about its object.
 #[derive(Debug)]
@@ -32,11 +32,11 @@ pub(crate) struct Lifecycle {
     pub(crate) claim: Option<String>,
     /// The object is a volume whose data is erased when its claim is gone.
     pub(crate) is_erased_on_release: bool,
-    pub(crate) storage: Storage,
+    pub(crate) storage: ClaimRelation,
 }
 
 impl Inspection {
-    pub(crate) fn of(decoder: &Decoder, key: &[u8], value: &[u8]) -> Self {
+    pub(crate) fn of(decoder: &ObjectDecoder, key: &[u8], value: &[u8]) -> Self {
         // The search avoids parsing the JSON of other applications.
         let is_json_object = || {
             value.starts_with(b"{")
@@ -86,7 +86,7 @@ impl Lifecycle {
             is_claim,
             claim,
             is_erased_on_release: is_volume && is_erased_on_release(spec),
-            storage: Storage::of(object),
+            storage: ClaimRelation::of(object),
         }
     }
 
@@ -98,19 +98,19 @@ impl Lifecycle {
 
 /// The key of an object, and the root that it is under.
 #[derive(Debug, Clone, Copy)]
-pub(crate) struct Location<'k> {
+pub(crate) struct ObjectLocation<'k> {
     /// Ends with a slash, so that `/c1/` excludes the keys of `/c10/`.
     pub(crate) root: &'k [u8],
     pub(crate) key: ObjectKey<'k>,
 }
 
-impl<'k> Location<'k> {
+impl<'k> ObjectLocation<'k> {
     /// Parses the key of a value that is known to be an object. If the key is under neither `known`
     /// nor a default root, the root is guessed.
-    pub(crate) fn of(known: &Root, key: &'k [u8]) -> Option<Self> {
+    pub(crate) fn of(known: &KubernetesRoot, key: &'k [u8]) -> Option<Self> {
         let under = |root| Some(Self { root, key: ObjectKey::under(root, key)? });
-        let listed = known.start_of(key).or_else(|| Root::default().start_of(key));
-        let found = under(listed.or_else(|| key.get(..=Root::guess(key)?.len()))?)?;
+        let listed = known.start_of(key).or_else(|| KubernetesRoot::default().start_of(key));
+        let found = under(listed.or_else(|| key.get(..=KubernetesRoot::guess(key)?.len()))?)?;
         if found.key.is_api_object() {
             return Some(found);
         }
@@ -122,7 +122,7 @@ impl<'k> Location<'k> {
     /// Returns the namespace of `object` if the keys under the root are certain to show it. Any
     /// other root may be a wrong guess.
     pub(crate) fn namespace<'o>(&self, object: &'o Lifecycle) -> Option<&'o str> {
-        let is_default = Root::default().prefixes().any(|root| root == self.root);
+        let is_default = KubernetesRoot::default().prefixes().any(|root| root == self.root);
         let namespace = object.namespace.as_deref()?;
         (is_default && self.key.namespace == Some(namespace.as_bytes())).then_some(namespace)
     }

@@ -1,7 +1,7 @@
 //! Decodes and encodes the objects that Kubernetes stores in etcd.
 //!
-//! [`Decoder`] converts a stored value to the JSON that the API server returns for the object's
-//! storage version, and [`encode`] is its inverse. [`ObjectKey`] extracts the resource and
+//! [`ObjectDecoder`] converts a stored value to the JSON that the API server returns for the
+//! object's storage version, and [`encode`] is its inverse. [`ObjectKey`] extracts the resource and
 //! namespace from a key.
 //!
 //! The encoder and the decoder walk the same field table.
@@ -36,18 +36,20 @@ mod secret;
 mod storage;
 mod validate;
 
-pub(crate) use decoder::{DecodeError, Decoded, Decoder, Warning, contains_binary_object, fuzz};
+pub(crate) use decoder::{
+    DecodeError, DecodeWarning, DecodedObject, ObjectDecoder, contains_binary_object, fuzz,
+};
 pub(crate) use document::parse_object;
 pub(crate) use editable::Editable;
-pub(crate) use encoder::{EncodeError, StoredAs, encode};
-pub(crate) use encryption::{ConfigError, KeyName, Keyring};
+pub(crate) use encoder::{ObjectEncodeError, StoredAs, encode};
+pub(crate) use encryption::{EncryptionConfigError, EncryptionKeyring, KeyName};
 pub(crate) use identity::{json_object, opaque_format};
-pub(crate) use key::{ObjectKey, Root};
-pub(crate) use lifecycle::{Inspection, Lifecycle, Location};
+pub(crate) use key::{KubernetesRoot, ObjectKey};
+pub(crate) use lifecycle::{Inspection, Lifecycle, ObjectLocation};
 pub(crate) use managed_fields::hide_managed_fields;
 pub(crate) use prefilter::Prefilter;
 pub(crate) use resource::ResourceName;
 pub(crate) use restore_order::in_restore_order;
 pub(crate) use secret::{MASKED, mask_secret, masked_copy};
-pub(crate) use storage::{Binding, Replicas, Storage};
-pub(crate) use validate::{Defect, validate, validate_value};
+pub(crate) use storage::{Binding, ClaimRelation, Replicas};
+pub(crate) use validate::{ObjectDefect, validate, validate_value};

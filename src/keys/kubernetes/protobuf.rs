@@ -13,7 +13,7 @@ use base64::prelude::{BASE64_STANDARD, Engine as _};
 use serde_json::{Map, Value, json};
 
 use super::cbor;
-use super::decoder::{DecodeError, MAX_DEPTH, Warning};
+use super::decoder::{DecodeError, DecodeWarning, MAX_DEPTH};
 use super::raw::{Raw, RawFields};
 use super::schema::{Element, Field, Rule, SCHEMA, Shape};
 use crate::base::calendar;
@@ -25,7 +25,10 @@ pub(super) const MAGIC: &[u8] = b"k8s\0";
 const ZERO_TIME: i64 = -62_135_596_800;
 
 /// Decodes the bytes that follow [`MAGIC`].
-pub(super) fn decode(bytes: &[u8], warnings: &mut BTreeSet<Warning>) -> Result<Value, DecodeError> {
+pub(super) fn decode(
+    bytes: &[u8],
+    warnings: &mut BTreeSet<DecodeWarning>,
+) -> Result<Value, DecodeError> {
     let envelope = RawFields::parse(bytes)?;
     let type_meta = RawFields::parse(envelope.bytes(1)?)?;
     let (api_version, kind) = (type_meta.text(1)?, type_meta.text(2)?);
@@ -37,7 +40,7 @@ pub(super) fn decode(bytes: &[u8], warnings: &mut BTreeSet<Warning>) -> Result<V
     let mut object = match SCHEMA.kind(&api_version, &kind) {
         Some(message) => walker.message(message, body)?.json,
         None => {
-            walker.warnings.insert(Warning::UnknownKind(format!("{api_version} {kind}")));
+            walker.warnings.insert(DecodeWarning::UnknownKind(format!("{api_version} {kind}")));
             unknown_kind(&RawFields::parse(body)?)
         }
     };
@@ -53,7 +56,7 @@ fn unknown_kind(fields: &RawFields<'_>) -> Value {
     let mut warnings = BTreeSet::new();
     let mut walker = Walker { warnings: &mut warnings, depth: 0 };
     let metadata = fields.bytes(1).and_then(|bytes| walker.message(SCHEMA.object_meta, bytes));
-    let is_damaged = warnings.iter().any(Warning::is_damage);
+    let is_damaged = warnings.iter().any(DecodeWarning::is_damage);
     let mut metadata = if is_damaged { None } else { metadata.ok() };
     let mut object = Map::new();
     for number in fields.numbers() {
@@ -83,7 +86,7 @@ impl Converted {
 }
 
 struct Walker<'w> {
-    warnings: &'w mut BTreeSet<Warning>,
+    warnings: &'w mut BTreeSet<DecodeWarning>,
     depth: usize,
 }
 
@@ -94,7 +97,7 @@ impl Walker<'_> {
         }
         let message = SCHEMA.message(index);
         let raw = RawFields::parse(bytes)?;
-        let unknown = |number| Warning::UnknownField { message: message.name, number };
+        let unknown = |number| DecodeWarning::UnknownField { message: message.name, number };
         let mut object = Map::new();
         let mut zero = true;
         for number in raw.numbers() {
@@ -118,7 +121,7 @@ impl Walker<'_> {
                     self.warnings.insert(if message.name.contains("alpha") {
                         unknown(field.number)
                     } else {
-                        Warning::WireType { message: message.name, field: field.name }
+                        DecodeWarning::WireType { message: message.name, field: field.name }
                     });
                     object.extend([raw.numbered(field.number)]);
                     zero = false;

@@ -12,7 +12,7 @@
 use std::collections::{BTreeMap, HashMap};
 use std::{iter, mem};
 
-use super::{Decoder, Location, ObjectKey, Root, cbor};
+use super::{KubernetesRoot, ObjectDecoder, ObjectKey, ObjectLocation, cbor};
 
 /// Longer chains of owners, and cycles, are not followed.
 const MAX_OWNER_DEPTH: u32 = 16;
@@ -40,7 +40,7 @@ struct Phase {
 /// `read` must return the same items each time. It is called again for each phase, so no value
 /// stays in memory. `pair` returns an item's key and value.
 pub(crate) fn in_restore_order<T, E, I: Iterator<Item = Result<T, E>>>(
-    root: &Root,
+    root: &KubernetesRoot,
     read: impl Fn() -> Result<I, E>,
     pair: fn(&T) -> [&[u8]; 2],
 ) -> Result<impl Iterator<Item = Result<Option<T>, E>>, E> {
@@ -80,11 +80,11 @@ pub(crate) fn in_restore_order<T, E, I: Iterator<Item = Result<T, E>>>(
     .fuse())
 }
 
-fn defer(root: &Root, position: usize, [key, value]: [&[u8]; 2]) -> Option<Deferred> {
+fn defer(root: &KubernetesRoot, position: usize, [key, value]: [&[u8]; 2]) -> Option<Deferred> {
     let starts = [&b"k8s"[..], cbor::MAGIC, br#"{"apiVersion""#, br#"{"kind""#];
     starts.iter().find(|start| value.starts_with(start))?;
-    let parsed = Location::of(root, key)?.key;
-    let decoded = Decoder::default().decode(key, value, 0).ok().flatten();
+    let parsed = ObjectLocation::of(root, key)?.key;
+    let decoded = ObjectDecoder::default().decode(key, value, 0).ok().flatten();
     let object = decoded.map(|decoded| decoded.object).unwrap_or_default();
     let uid = |value: &serde_json::Value| value["uid"].as_str().map(str::to_owned);
     let owners = object["metadata"]["ownerReferences"].as_array().into_iter().flatten();

@@ -6,7 +6,7 @@ use serde_json::Value;
 
 /// How an object relates to claims.
 #[derive(Debug)]
-pub(crate) enum Storage {
+pub(crate) enum ClaimRelation {
     Unrelated,
     /// A bound volume that Kubernetes erases when its claim is gone.
     Erasable(Binding),
@@ -34,7 +34,7 @@ pub(crate) struct Replicas {
     pub(crate) deleted_templates: Vec<String>,
 }
 
-impl Storage {
+impl ClaimRelation {
     pub(super) fn of(object: &Value) -> Self {
         let spec = &object["spec"];
         let phase = object["status"]["phase"].as_str();

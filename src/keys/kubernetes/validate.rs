@@ -12,14 +12,14 @@ use super::encoder::Path;
 use super::field_types::check_message;
 use super::layout::{is_namespaced_kind, is_served, skip_root};
 use super::schema::SCHEMA;
-use super::{Decoder, ObjectKey, ResourceName, opaque_format};
+use super::{ObjectDecoder, ObjectKey, ResourceName, opaque_format};
 
 static VERSION: LazyLock<Regex> =
     LazyLock::new(|| Regex::new(r"(^|/)v[1-9][0-9]*((alpha|beta)[0-9]+)?$").expect("it is valid"));
 
 /// Why the API server cannot use an object. Messages never quote a field's value.
 #[derive(Debug, PartialEq, Eq, thiserror::Error)]
-pub(crate) enum Defect {
+pub(crate) enum ObjectDefect {
     #[error("the Kubernetes API server cannot read YAML from etcd")]
     Yaml,
     #[error("the value is neither protobuf nor JSON with an apiVersion and a kind")]
@@ -44,7 +44,7 @@ pub(crate) enum Defect {
     Value { path: String, expected: &'static str, is_custom: bool },
 }
 
-impl Defect {
+impl ObjectDefect {
     /// Describes what the API server does with such an object.
     pub(crate) fn consequence(&self) -> &'static str {
         match self {
@@ -81,7 +81,7 @@ fn text<'v>(object: &'v Value, pointer: &str) -> &'v str {
 }
 
 /// Returns the defects of a decoded object. Without a key, those that it has under any key.
-pub(crate) fn validate(key: Option<&ObjectKey<'_>>, object: &Value) -> Vec<Defect> {
+pub(crate) fn validate(key: Option<&ObjectKey<'_>>, object: &Value) -> Vec<ObjectDefect> {
     let (api_version, kind) = (text(object, "/apiVersion"), text(object, "/kind"));
     let mut defects = Vec::new();
     // The API server's own records, such as IP ranges, need no identity.
@@ -94,14 +94,14 @@ pub(crate) fn validate(key: Option<&ObjectKey<'_>>, object: &Value) -> Vec<Defec
         defects.extend(check_name(key, text(object, "/metadata/name")));
         defects.extend(check_namespace(key, object));
         if text(object, "/metadata/uid").is_empty() {
-            defects.push(Defect::NoUid);
+            defects.push(ObjectDefect::NoUid);
         }
     }
     let message = SCHEMA.kind(api_version, kind);
     let report = &mut |path: &Path<'_>, expected| {
         let path = path.to_string();
         let is_custom = message.is_none();
-        defects.push(Defect::Value { path, expected, is_custom });
+        defects.push(ObjectDefect::Value { path, expected, is_custom });
     };
     match message {
         Some(message) => check_message(message, object, &Path::Root, report),
@@ -113,7 +113,7 @@ pub(crate) fn validate(key: Option<&ObjectKey<'_>>, object: &Value) -> Vec<Defec
     defects
 }
 
-fn check_type(key: &ObjectKey<'_>, api_version: &str, kind: &str) -> Vec<Defect> {
+fn check_type(key: &ObjectKey<'_>, api_version: &str, kind: &str) -> Vec<ObjectDefect> {
     let is_named = ResourceName::new(kind).matches(key);
     let (has_version, has_kind) = match key.group {
         // Only its CRD knows the kind of a custom resource.
@@ -127,18 +127,18 @@ fn check_type(key: &ObjectKey<'_>, api_version: &str, kind: &str) -> Vec<Defect>
             (VERSION.is_match(api_version) && !is_foreign, is_named)
         }
     };
-    let checks = [(has_version, Defect::ApiVersion), (has_kind, Defect::Kind)];
+    let checks = [(has_version, ObjectDefect::ApiVersion), (has_kind, ObjectDefect::Kind)];
     checks.into_iter().filter(|(is_right, _)| !is_right).map(|(_, defect)| defect).collect()
 }
 
-fn check_name(key: Option<&ObjectKey<'_>>, name: &str) -> Option<Defect> {
+fn check_name(key: Option<&ObjectKey<'_>>, name: &str) -> Option<ObjectDefect> {
     if name.is_empty() {
-        return Some(Defect::NoName);
+        return Some(ObjectDefect::NoName);
     }
-    (segments_from_end(key?).next() != Some(name.as_bytes())).then_some(Defect::Name)
+    (segments_from_end(key?).next() != Some(name.as_bytes())).then_some(ObjectDefect::Name)
 }
 
-fn check_namespace(key: Option<&ObjectKey<'_>>, object: &Value) -> Option<Defect> {
+fn check_namespace(key: Option<&ObjectKey<'_>>, object: &Value) -> Option<ObjectDefect> {
     let [api_version, kind, namespace] =
         ["/apiVersion", "/kind", "/metadata/namespace"].map(|pointer| text(object, pointer));
     if namespace.is_empty() {
@@ -147,9 +147,10 @@ fn check_namespace(key: Option<&ObjectKey<'_>>, object: &Value) -> Option<Defect
         let names_one = |key: &ObjectKey<'_>| {
             segments_from_end(key).count() == 2 && !key.resource.contains(&b'.')
         };
-        return (is_namespaced || key.is_some_and(names_one)).then_some(Defect::NoNamespace);
+        return (is_namespaced || key.is_some_and(names_one)).then_some(ObjectDefect::NoNamespace);
     }
-    (segments_from_end(key?).nth(1) != Some(namespace.as_bytes())).then_some(Defect::Namespace)
+    (segments_from_end(key?).nth(1) != Some(namespace.as_bytes()))
+        .then_some(ObjectDefect::Namespace)
 }
 
 fn segments_from_end<'k>(key: &ObjectKey<'k>) -> impl Iterator<Item = &'k [u8]> + use<'k> {
@@ -158,7 +159,7 @@ fn segments_from_end<'k>(key: &ObjectKey<'k>) -> impl Iterator<Item = &'k [u8]> 
 
 /// Returns the defects of a value for this key. A value of another application has none, and an
 /// encrypted one is not checked.
-pub(crate) fn validate_value(key: &[u8], value: &[u8]) -> Vec<Defect> {
+pub(crate) fn validate_value(key: &[u8], value: &[u8]) -> Vec<ObjectDefect> {
     let parsed = ObjectKey::parse(key);
     let is_binary = opaque_format(value).is_some();
     // A shell's `$(...)` drops the zero byte of the protobuf magic number.
@@ -171,7 +172,7 @@ pub(crate) fn validate_value(key: &[u8], value: &[u8]) -> Vec<Defect> {
     if !resembles_object {
         return Vec::new();
     }
-    let decoded = match Decoder::default().decode(key, value, 0) {
+    let decoded = match ObjectDecoder::default().decode(key, value, 0) {
         Ok(Some(decoded)) => decoded,
         Err(error) if error.is_encrypted() => return Vec::new(),
         failed => {
@@ -179,11 +180,11 @@ pub(crate) fn validate_value(key: &[u8], value: &[u8]) -> Vec<Defect> {
                 return Vec::new();
             }
             if !is_binary && is_yaml(value) {
-                return vec![Defect::Yaml];
+                return vec![ObjectDefect::Yaml];
             }
             return match failed {
-                Err(error) => vec![Defect::Undecodable(error.to_string())],
-                Ok(_) => vec![Defect::NotAnObject],
+                Err(error) => vec![ObjectDefect::Undecodable(error.to_string())],
+                Ok(_) => vec![ObjectDefect::NotAnObject],
             };
         }
     };
@@ -192,7 +193,7 @@ pub(crate) fn validate_value(key: &[u8], value: &[u8]) -> Vec<Defect> {
         return Vec::new();
     }
     if let Some(damage) = decoded.warnings.first().filter(|warning| warning.is_damage()) {
-        return vec![Defect::Undecodable(damage.to_string())];
+        return vec![ObjectDefect::Undecodable(damage.to_string())];
     }
     let key = parsed.filter(is_served).or_else(|| under_custom_root(key, object)).or(parsed);
     validate(key.as_ref(), object)

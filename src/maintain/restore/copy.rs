@@ -15,12 +15,12 @@ const COPY_CHUNK: u64 = 4 << 20;
 /// time, so a normal database has fewer unused bytes than this.
 const MAX_UNUSED: u64 = 32 << 20;
 
-pub(super) enum Source<'a> {
+pub(super) enum CopySource<'a> {
     File(SnapshotFile),
     Image(&'a dyn Image),
 }
 
-impl<'a> Source<'a> {
+impl<'a> CopySource<'a> {
     pub(super) fn open(
         storage: &dyn Storage,
         source: RestoreSource<'a>,

@@ -18,10 +18,10 @@ use std::time::Duration;
 
 use super::marker::Marker;
 use super::separate_wal::{self, NEW, SeparateWal, wal_segments};
-use super::target::{Target, unfinished};
-use super::{Restore, RestoreError, Restored, Source, build_member, undo};
+use super::target::{RestoreTarget, unfinished};
+use super::{CopySource, Restore, RestoreError, Restored, build_member, undo};
 use crate::base::disk::{
-    self, Exchange, Handle, Lock, Open, Owner, Storage, parent_of, unused_path,
+    self, Exchange, FileOwner, Handle, Lock, Open, Storage, parent_of, unused_path,
 };
 use crate::format::data_dir::{DataDir, layout};
 use crate::maintain::lock::{Access, LockError, lock_database};
@@ -102,7 +102,7 @@ pub(crate) fn settle_interrupted(
     if !disk.exists(data_dir)? {
         return Ok(());
     }
-    Target::expect_idle(disk, data_dir)?;
+    RestoreTarget::expect_idle(disk, data_dir)?;
     settle_marker(disk, data_dir, wal_dir)
 }
 
@@ -176,14 +176,14 @@ pub(crate) fn unused_old_name(
 pub(crate) fn restore_in_place(
     disk: &(impl Exchange + Clone + 'static),
     plan: &Restore<'_>,
-    owner: Option<Owner>,
+    owner: Option<FileOwner>,
 ) -> Result<Restored, InPlaceError> {
     let storage: Arc<dyn Storage> = Arc::new(disk.clone());
     let data_dir = plan.data_dir;
     let member = data_dir.join(layout::MEMBER);
     let old_name = unused_old_name(disk, data_dir, plan.wal_dir);
-    let source = Source::open(disk, plan.source)?;
-    let build = |mut target: Target<'_>| {
+    let source = CopySource::open(disk, plan.source)?;
+    let build = |mut target: RestoreTarget<'_>| {
         let built = build_member(&storage, plan, &source, &mut target);
         built.inspect_err(|_| target.undo())
     };
@@ -197,11 +197,11 @@ pub(crate) fn restore_in_place(
         }
         None if disk.exists(&member)? => {
             let old = data_dir.join(&old_name);
-            let restored = build(Target::inside(disk, data_dir, &old).owned_by(owner))?;
+            let restored = build(RestoreTarget::inside(disk, data_dir, &old).owned_by(owner))?;
             swap(disk, &member, &old)?;
             Ok(restored)
         }
-        None => Ok(build(Target::inside(disk, data_dir, &member).owned_by(owner))?),
+        None => Ok(build(RestoreTarget::inside(disk, data_dir, &member).owned_by(owner))?),
     }
 }
 

@@ -26,8 +26,8 @@ use std::path::{Path, PathBuf};
 
 use super::in_place::{InPlaceError, exchange, remove_leftovers, settle_marker};
 use super::marker::Marker;
-use super::target::{DIR_MODE, Target};
-use crate::base::disk::{self, Exchange, Owner, Storage};
+use super::target::{DIR_MODE, RestoreTarget};
+use crate::base::disk::{self, Exchange, FileOwner, Storage};
 use crate::format::data_dir::layout;
 use crate::format::wal::has_segment_extension;
 
@@ -47,8 +47,12 @@ pub(crate) fn wal_segments(
 }
 
 /// Returns the target of step 1.
-pub(super) fn target<'s>(storage: &'s dyn Storage, data_dir: &Path, wal_dir: &Path) -> Target<'s> {
-    Target::inside(storage, data_dir, &data_dir.join(NEW)).with_wal_in(wal_dir.join(NEW))
+pub(super) fn target<'s>(
+    storage: &'s dyn Storage,
+    data_dir: &Path,
+    wal_dir: &Path,
+) -> RestoreTarget<'s> {
+    RestoreTarget::inside(storage, data_dir, &data_dir.join(NEW)).with_wal_in(wal_dir.join(NEW))
 }
 
 pub(super) struct SeparateWal<'a, D> {
@@ -61,7 +65,7 @@ pub(super) struct SeparateWal<'a, D> {
 
 impl<D: Exchange> SeparateWal<'_, D> {
     /// Runs steps 2 to 6. After a failure, it tries to put the old data back.
-    pub(super) fn swap(&self, owner: Option<Owner>) -> Result<(), InPlaceError> {
+    pub(super) fn swap(&self, owner: Option<FileOwner>) -> Result<(), InPlaceError> {
         let Self { disk, data_dir, wal_dir, aside } = *self;
         let steps = || {
             self.copy_link(layout::MEMBER, NEW)?;
@@ -83,7 +87,7 @@ impl<D: Exchange> SeparateWal<'_, D> {
     pub(super) fn bring_back(
         &self,
         old_name: &str,
-        owner: Option<Owner>,
+        owner: Option<FileOwner>,
     ) -> Result<(), disk::Error> {
         let Self { disk, wal_dir, aside, .. } = *self;
         disk.sync_dir(wal_dir)?;
@@ -136,7 +140,7 @@ impl<D: Exchange> SeparateWal<'_, D> {
     }
 
     /// Step 4.
-    fn set_segments_aside(&self, owner: Option<Owner>) -> Result<(), disk::Error> {
+    fn set_segments_aside(&self, owner: Option<FileOwner>) -> Result<(), disk::Error> {
         let Self { disk, wal_dir, aside, .. } = *self;
         let moving = wal_dir.join(MOVING);
         if !disk.exists(&moving)? {

@@ -22,7 +22,9 @@ use std::time::Duration;
 
 use super::separate_wal::{NEW, wal_segments};
 use super::{Restore, RestoreError};
-use crate::base::disk::{self, Handle, Lock, Open, Owner, Storage, clean, parent_of, with_suffix};
+use crate::base::disk::{
+    self, FileOwner, Handle, Lock, Open, Storage, clean, parent_of, with_suffix,
+};
 use crate::format::data_dir::{GITIGNORE, INSTANCE_FILE, LOCK_FILE, LOG_FILE, layout};
 
 pub(super) const DIR_MODE: u32 = 0o700;
@@ -72,7 +74,7 @@ fn lock_new_database(file: &dyn Handle) -> Result<(), disk::Error> {
 }
 
 #[derive(Debug)]
-pub(super) struct Target<'s> {
+pub(super) struct RestoreTarget<'s> {
     storage: &'s dyn Storage,
     /// The data directory as the caller spelled it, for error messages.
     requested: PathBuf,
@@ -89,33 +91,33 @@ pub(super) struct Target<'s> {
     /// The unfinished directories that this restore created. A failure removes them recursively.
     unfinished_dirs: Vec<PathBuf>,
     /// The owner to set on the new files, or `None` to leave them owned by the current user.
-    owner: Option<Owner>,
+    owner: Option<FileOwner>,
 }
 
-impl<'s> Target<'s> {
+impl<'s> RestoreTarget<'s> {
     /// Builds the directory `name` in a data directory that may hold a member, with that one's owner.
     pub(super) fn inside(storage: &'s dyn Storage, data_dir: &Path, name: &Path) -> Self {
         let target = Self::new(storage, data_dir);
-        let owner = Owner::of_target(&target.member).or_else(|| Owner::of_target(data_dir));
+        let owner = FileOwner::of_target(&target.member).or_else(|| FileOwner::of_target(data_dir));
         Self { member: name.to_owned(), owner, ..target }
     }
 
     /// Builds the WAL as the directory `path`. Its parent supplies an owner that is still unknown.
     pub(super) fn with_wal_in(self, path: PathBuf) -> Self {
         let is_new = !self.data_dir.exists();
-        let owner = if is_new { Owner::of_target(parent_of(&path)) } else { self.owner };
+        let owner = if is_new { FileOwner::of_target(parent_of(&path)) } else { self.owner };
         Self { wal_dir: Some(path), owner, ..self }
     }
 
     /// Overrides the owner that the directories suggest, unless that is the same user.
-    pub(super) fn owned_by(mut self, owner: Option<Owner>) -> Self {
-        if owner.is_some() && owner.map(Owner::user) != self.owner.map(Owner::user) {
+    pub(super) fn owned_by(mut self, owner: Option<FileOwner>) -> Self {
+        if owner.is_some() && owner.map(FileOwner::user) != self.owner.map(FileOwner::user) {
             self.owner = owner;
         }
         self
     }
 
-    pub(super) fn owner(&self) -> Option<Owner> {
+    pub(super) fn owner(&self) -> Option<FileOwner> {
         self.owner
     }
 
@@ -155,7 +157,7 @@ impl<'s> Target<'s> {
         let data_dir = clean(plan.data_dir);
         let mut target = Self {
             requested: plan.data_dir.to_owned(),
-            owner: if adopt { Owner::of_target(plan.data_dir) } else { None },
+            owner: if adopt { FileOwner::of_target(plan.data_dir) } else { None },
             ..Self::new(storage, &data_dir)
         };
         let is_ignored = |entry: &disk::Name| adopt && may_stay_in_adopted_directory(entry);

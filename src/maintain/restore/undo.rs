@@ -19,7 +19,7 @@ use std::path::Path;
 use super::in_place::{InPlaceError, exchange, remove_leftovers, unused_old_name};
 use super::marker::Marker;
 use super::separate_wal::SeparateWal;
-use crate::base::disk::{Exchange, Owner};
+use crate::base::disk::{Exchange, FileOwner};
 use crate::format::data_dir::layout;
 
 /// Makes the directory `old_name` the member again. Returns the new name of the current one.
@@ -55,7 +55,7 @@ pub(super) fn finish(
     let wal =
         wal_dir.map(|wal_dir| SeparateWal { disk, data_dir, wal_dir, aside: marker.displaced() });
     if let Some(wal) = &wal {
-        wal.bring_back(&marker.old, Owner::of_target(&old))?;
+        wal.bring_back(&marker.old, FileOwner::of_target(&old))?;
     }
     exchange(disk, &data_dir.join(layout::MEMBER), &old)?;
     disk.sync_dir(data_dir).map_err(InPlaceError::NotDurable)?;

@@ -1,7 +1,7 @@
 //! Finds out which keys a user may read.
 
 use crate::client::{Client, Pipeline, prefix_end};
-use crate::keys::analysis::Selector;
+use crate::keys::analysis::KeySelector;
 use crate::pb::authpb::permission::Type;
 use crate::pb::etcdserverpb::{AuthRoleGetRequest, AuthUserGetRequest};
 
@@ -12,8 +12,8 @@ use crate::pb::etcdserverpb::{AuthRoleGetRequest, AuthUserGetRequest};
 #[cfg(feature = "browse")]
 pub(crate) async fn check_access(
     client: &Client,
-    selector: &Selector,
-) -> Result<Selector, crate::client::Error> {
+    selector: &KeySelector,
+) -> Result<KeySelector, crate::client::Error> {
     use super::scan::{check_permission, readable_scopes};
 
     let scopes = readable_scopes(client, selector).await?;
@@ -27,7 +27,7 @@ pub(crate) async fn check_access(
 /// the number of other readable ranges, which a selector cannot express.
 ///
 /// Returns `None` if the selector would be empty, or if the roles cannot be fetched.
-pub(crate) async fn readable_keys(client: &Client) -> Option<(Selector, u64)> {
+pub(crate) async fn readable_keys(client: &Client) -> Option<(KeySelector, u64)> {
     let name = client.user_name()?;
     let mut prefixes = Vec::new();
     let mut keys = Vec::new();
@@ -51,5 +51,5 @@ pub(crate) async fn readable_keys(client: &Client) -> Option<(Selector, u64)> {
     if prefixes.is_empty() && keys.is_empty() {
         return None;
     }
-    Some((Selector::new(prefixes, keys, Default::default()), others))
+    Some((KeySelector::new(prefixes, keys, Default::default()), others))
 }

@@ -8,13 +8,13 @@ use super::AnalysisError;
 use super::replay::watch_of;
 use super::scan::readable_scopes;
 use crate::client::{Client, Watcher};
-use crate::keys::analysis::{Churn, ChurnCounter, Query};
+use crate::keys::analysis::{Churn, ChurnCounter, UsageQuery};
 use crate::pb::mvccpb::event::EventType;
 
 /// Counts writes until `stop` completes. `stop` is first polled once the watches are established.
 pub(crate) async fn watch_writes<T>(
     client: &Client,
-    query: &Query,
+    query: &UsageQuery,
     stop: impl Future<Output = T>,
 ) -> Result<(Churn, T), AnalysisError> {
     let counter = RefCell::new(ChurnCounter::new(query));

@@ -8,7 +8,7 @@ use bytes::Bytes;
 use tokio::runtime::Runtime;
 
 use crate::client::{Client, Error, Pipeline};
-use crate::keys::analysis::{Deletion, PastValue, SourceError};
+use crate::keys::analysis::{KeyDeletion, PastValue, SourceError};
 use crate::pb::errors;
 use crate::pb::etcdserverpb::RangeRequest;
 use crate::pb::mvccpb::KeyValue;
@@ -42,7 +42,7 @@ impl<'a> DeletedValues<'a> {
     pub(super) fn read_batch(
         self: &Rc<Self>,
         batch: &[(Bytes, i64)],
-    ) -> Result<Vec<Deletion<'a>>, Error> {
+    ) -> Result<Vec<KeyDeletion<'a>>, Error> {
         let read =
             |(key, revision): &(Bytes, i64)| pair_before(self.client, key.clone(), *revision);
         let values = self.runtime.block_on(self.pipeline.call_each(batch, read))?;
@@ -55,7 +55,7 @@ impl<'a> DeletedValues<'a> {
             let chains = Rc::clone(&chains);
             let index = deletions.len();
             let next = move || this.take_earlier(&mut chains.borrow_mut()[index..]).transpose();
-            deletions.push(Deletion {
+            deletions.push(KeyDeletion {
                 last: PastValue::stored(last),
                 deleted_revision: Some(*revision),
                 earlier: Box::new(std::iter::from_fn(next)),

@@ -9,7 +9,7 @@ use super::replay::{Replay, detached_event, key_of, revision_of};
 use super::scan::Scan;
 use super::{AnalysisError, LongReplay};
 use crate::client::Client;
-use crate::keys::analysis::{NO_PROGRESS, Selector};
+use crate::keys::analysis::{KeySelector, NO_PROGRESS};
 use crate::pb::etcdserverpb::RangeRequest;
 use crate::pb::mvccpb::{Event, KeyValue, event::EventType};
 
@@ -57,7 +57,7 @@ pub(super) async fn deletions(replay: &Replay<'_>) -> Result<Vec<(Bytes, i64)>, 
 /// each with the revision of its first such deletion.
 pub(crate) async fn deleted_between(
     client: &Client,
-    selector: &Selector,
+    selector: &KeySelector,
     after: i64,
     current: i64,
     long_replay: LongReplay,
@@ -73,7 +73,7 @@ pub(crate) async fn deleted_between(
 /// Like [`deleted_between`], but visits each deletion with its revision. Those of a key are in order.
 pub(crate) async fn visit_deletions(
     client: &Client,
-    selector: &Selector,
+    selector: &KeySelector,
     after: i64,
     current: i64,
     long_replay: LongReplay,
@@ -92,7 +92,7 @@ pub(crate) async fn visit_deletions(
 /// Like [`visit_deletions`], but also visits the puts.
 pub(crate) async fn visit_changes(
     client: &Client,
-    selector: &Selector,
+    selector: &KeySelector,
     after: i64,
     current: i64,
     long_replay: LongReplay,

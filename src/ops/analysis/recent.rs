@@ -9,7 +9,7 @@ use std::collections::{BTreeMap, HashMap};
 use super::AnalysisError;
 use super::load::BATCH_REVISIONS;
 use super::replay::{Replay, detached_event, key_of, revision_of};
-use crate::keys::analysis::{Recent, Scope};
+use crate::keys::analysis::{KeyScope, Recent};
 use crate::pb::errors;
 use crate::pb::etcdserverpb::RangeRequest;
 use crate::pb::mvccpb::{Event, KeyValue, event::EventType};
@@ -28,7 +28,7 @@ pub(super) async fn recent_changes(
     recent: Recent,
 ) -> Result<(i64, Vec<Event>), AnalysisError> {
     let mut events = match replay.selector.scopes() {
-        [Scope::Key(key)] => latest_versions(replay, key, recent).await?,
+        [KeyScope::Key(key)] => latest_versions(replay, key, recent).await?,
         _ => Vec::new(),
     };
     // Every revision has a change, so the first window is enough for the whole store.
@@ -127,7 +127,7 @@ async fn order_transactions(
     replay: &Replay<'_>,
     revisions: &mut BTreeMap<i64, Vec<Event>>,
 ) -> Result<(), AnalysisError> {
-    let range_of = |event: &Event| replay.selector.scope_of(key_of(event)).map(Scope::start);
+    let range_of = |event: &Event| replay.selector.scope_of(key_of(event)).map(KeyScope::start);
     let mut mixed = Vec::new();
     for (revision, events) in revisions.iter_mut() {
         if replay.has_several_watches()

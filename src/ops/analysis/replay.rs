@@ -27,7 +27,7 @@ use super::scan::{enclosing, may_read, probe, range_of, readable_scopes};
 use crate::base::release::patches::ORDERED_PROGRESS;
 use crate::client::{Client, Pipeline, WatchError, Watcher};
 use crate::format::schema::Version;
-use crate::keys::analysis::{Scope, Selector};
+use crate::keys::analysis::{KeyScope, KeySelector};
 use crate::pb::errors;
 use crate::pb::etcdserverpb::watch_create_request::FilterType;
 use crate::pb::etcdserverpb::{RangeRequest, StatusResponse, WatchCreateRequest, WatchResponse};
@@ -49,7 +49,7 @@ pub(super) type Visit<'a> = &'a mut dyn FnMut(EventType, KeyValue);
 
 /// One watched range.
 struct Part {
-    scope: Scope,
+    scope: KeyScope,
     /// The revision of the range's newest event, if that is known.
     newest: Option<i64>,
 }
@@ -62,7 +62,7 @@ impl Part {
 
 pub(super) struct Replay<'a> {
     pub(super) client: &'a Client,
-    pub(super) selector: &'a Selector,
+    pub(super) selector: &'a KeySelector,
     /// The last revision that can be replayed.
     pub(super) revision: i64,
     parts: Vec<Part>,
@@ -77,13 +77,13 @@ pub(super) struct Replay<'a> {
 impl<'a> Replay<'a> {
     pub(super) async fn new(
         client: &'a Client,
-        selector: &'a Selector,
+        selector: &'a KeySelector,
         revision: i64,
         mut load: Load,
     ) -> Result<Self, AnalysisError> {
         let part_of = async |scope| {
             let mut part = Part { scope, newest: None };
-            if matches!(part.scope, Scope::Key(_)) {
+            if matches!(part.scope, KeyScope::Key(_)) {
                 let reply = client.range(RangeRequest { revision, ..probe(&part.scope) }).await?;
                 part.newest = reply.kvs.first().map(|pair| pair.mod_revision);
             }
@@ -104,10 +104,10 @@ impl<'a> Replay<'a> {
         let mut is_proxied = false;
         if let Some(open) = parts.iter().find(|part| part.newest.is_none()) {
             is_early = status.as_ref().is_some_and(notifies_early);
-            let idle = watch_of(&Scope::Key(probe(&open.scope).key.to_vec()), load.current + 1);
+            let idle = watch_of(&KeyScope::Key(probe(&open.scope).key.to_vec()), load.current + 1);
             is_proxied = client.replay(idle).await?.is_proxied();
         }
-        let all = Scope::Prefix(Vec::new());
+        let all = KeyScope::Prefix(Vec::new());
         if (is_early || is_proxied) && may_read(client, &all).await? {
             parts = vec![Part { scope: all, newest: Some(revision) }];
         }
@@ -151,7 +151,7 @@ impl<'a> Replay<'a> {
     }
 
     /// Returns the range around all watches, if there are several and the user may read it.
-    pub(super) async fn enclosing(&self) -> Result<Option<Scope>, AnalysisError> {
+    pub(super) async fn enclosing(&self) -> Result<Option<KeyScope>, AnalysisError> {
         let scopes = Vec::from_iter(self.parts.iter().map(|part| part.scope.clone()));
         let Some(scope) = enclosing(&scopes) else { return Ok(None) };
         Ok(may_read(self.client, &scope).await?.then_some(scope))
@@ -160,7 +160,7 @@ impl<'a> Replay<'a> {
     /// Like [`Self::run`], with one watch of `scope`, which must have an event at `last`.
     pub(super) async fn run_on(
         &self,
-        scope: Scope,
+        scope: KeyScope,
         after: i64,
         last: i64,
         visit: &dyn Fn(EventType, KeyValue),
@@ -206,7 +206,7 @@ impl<'a> Replay<'a> {
         Ok(after)
     }
 
-    async fn is_compacted(&self, scope: &Scope, revision: i64) -> Result<bool, AnalysisError> {
+    async fn is_compacted(&self, scope: &KeyScope, revision: i64) -> Result<bool, AnalysisError> {
         match self.client.range(RangeRequest { revision, ..probe(scope) }).await {
             Err(error) if error.is(errors::COMPACTED) => Ok(true),
             reply => Ok(reply.map(|_| false)?),
@@ -341,7 +341,7 @@ impl Watch<'_> {
     }
 }
 
-pub(super) fn watch_of(scope: &Scope, start_revision: i64) -> WatchCreateRequest {
+pub(super) fn watch_of(scope: &KeyScope, start_revision: i64) -> WatchCreateRequest {
     let RangeRequest { key, range_end, .. } = range_of(scope);
     WatchCreateRequest { key, range_end, start_revision, ..WatchCreateRequest::default() }
 }

@@ -5,7 +5,7 @@ use std::collections::VecDeque;
 use prost::Message;
 
 use crate::client::{Client, Code, Error, MAX_IN_FLIGHT, Pipeline, RangeCursor};
-use crate::keys::analysis::{OnProgress, Scope, Selector};
+use crate::keys::analysis::{KeyScope, KeySelector, OnProgress};
 use crate::pb::errors;
 use crate::pb::etcdserverpb::{RangeRequest, RangeResponse};
 use crate::pb::mvccpb::KeyValue;
@@ -22,24 +22,24 @@ const MAX_PAGE_KEYS: usize = 10_000;
 /// cover many resources that have few keys.
 const DISCOVERY_KEYS: i64 = 250;
 
-pub(crate) fn range_of(scope: &Scope) -> RangeRequest {
+pub(crate) fn range_of(scope: &KeyScope) -> RangeRequest {
     match scope {
-        Scope::Key(key) => RangeRequest::new(key),
-        Scope::Prefix(prefix) => RangeRequest::prefix(prefix),
-        Scope::Range(start, end) => RangeRequest {
+        KeyScope::Key(key) => RangeRequest::new(key),
+        KeyScope::Prefix(prefix) => RangeRequest::prefix(prefix),
+        KeyScope::Range(start, end) => RangeRequest {
             range_end: end.clone().unwrap_or_else(|| vec![0]).into(),
             ..RangeRequest::prefix(start)
         },
     }
 }
 
-fn read_of(scope: &Scope, options: &RangeRequest) -> RangeRequest {
+fn read_of(scope: &KeyScope, options: &RangeRequest) -> RangeRequest {
     let RangeRequest { key, range_end, .. } = range_of(scope);
     RangeRequest { key, range_end, ..options.clone() }
 }
 
 /// Returns a cheap single-key read that any user with read access to `scope` is allowed to make.
-pub(super) fn probe(scope: &Scope) -> RangeRequest {
+pub(super) fn probe(scope: &KeyScope) -> RangeRequest {
     RangeRequest { key: range_of(scope).key, keys_only: true, ..RangeRequest::default() }
 }
 
@@ -47,8 +47,8 @@ pub(super) fn probe(scope: &Scope) -> RangeRequest {
 /// speculative scope is one that was added only because the cluster might be OpenShift.
 pub(crate) async fn readable_scopes(
     client: &Client,
-    selector: &Selector,
-) -> Result<Vec<Scope>, Error> {
+    selector: &KeySelector,
+) -> Result<Vec<KeyScope>, Error> {
     let mut scopes = Vec::new();
     for scope in selector.scopes() {
         if selector.is_speculative(scope) {
@@ -68,15 +68,15 @@ pub(crate) async fn readable_scopes(
 /// order of the changes within a transaction.
 pub(crate) async fn scopes_to_watch(
     client: &Client,
-    scopes: &[Scope],
-) -> Result<Vec<Scope>, Error> {
+    scopes: &[KeyScope],
+) -> Result<Vec<KeyScope>, Error> {
     match enclosing(scopes) {
         Some(enclosing) if may_read(client, &enclosing).await? => Ok(vec![enclosing]),
         _ => Ok(scopes.to_vec()),
     }
 }
 
-pub(crate) async fn may_read(client: &Client, scope: &Scope) -> Result<bool, Error> {
+pub(crate) async fn may_read(client: &Client, scope: &KeyScope) -> Result<bool, Error> {
     match check_permission(client, scope).await {
         Err(error) if error.code() == Code::PermissionDenied => Ok(false),
         result => result.map(|()| true),
@@ -84,13 +84,13 @@ pub(crate) async fn may_read(client: &Client, scope: &Scope) -> Result<bool, Err
 }
 
 /// Returns the range around sorted scopes, if there are several.
-pub(super) fn enclosing(scopes: &[Scope]) -> Option<Scope> {
+pub(super) fn enclosing(scopes: &[KeyScope]) -> Option<KeyScope> {
     let [first, .., last] = scopes else { return None };
-    Some(Scope::Range(first.start().to_vec(), last.end()))
+    Some(KeyScope::Range(first.start().to_vec(), last.end()))
 }
 
 /// Fails unless the user may read all of `scope`.
-pub(super) async fn check_permission(client: &Client, scope: &Scope) -> Result<(), Error> {
+pub(super) async fn check_permission(client: &Client, scope: &KeyScope) -> Result<(), Error> {
     // etcd checks the permission before the revision, so this request reads no key.
     let request = RangeRequest { revision: i64::MAX, count_only: true, ..range_of(scope) };
     match client.range(request).await {
@@ -103,16 +103,16 @@ pub(super) async fn check_permission(client: &Client, scope: &Scope) -> Result<(
 /// lists keys to discover which Kubernetes resources exist.
 async fn exact_scopes(
     client: &Client,
-    selector: &Selector,
+    selector: &KeySelector,
     options: &RangeRequest,
-) -> Result<Vec<Scope>, Error> {
+) -> Result<Vec<KeyScope>, Error> {
     if !selector.objects().is_set() {
         return Ok(selector.scopes().to_vec());
     }
-    let mut found: Vec<_> = selector.exact_keys().iter().cloned().map(Scope::Key).collect();
+    let mut found: Vec<_> = selector.exact_keys().iter().cloned().map(KeyScope::Key).collect();
     let readable = readable_scopes(client, selector).await?;
     for scope in &readable {
-        if matches!(scope, Scope::Key(_)) {
+        if matches!(scope, KeyScope::Key(_)) {
             found.push(scope.clone());
             continue;
         }
@@ -134,7 +134,7 @@ async fn exact_scopes(
             }
         }
     }
-    Ok(Scope::intersect_all(&Scope::disjoint(found), &readable))
+    Ok(KeyScope::intersect_all(&KeyScope::disjoint(found), &readable))
 }
 
 /// Reads keys one page at a time. No request is pending between pages, so a slow caller causes no
@@ -160,7 +160,7 @@ impl<'a> Scan<'a> {
     /// `options` has the revision and the other settings of each request.
     pub(super) async fn begin(
         client: &'a Client,
-        selector: &Selector,
+        selector: &KeySelector,
         options: &RangeRequest,
         progress: OnProgress<'a>,
     ) -> Result<Self, Error> {

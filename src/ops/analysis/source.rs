@@ -1,4 +1,4 @@
-//! Implements [`Source`] for a running cluster.
+//! Implements [`KeySource`] for a running cluster.
 
 use bytes::Bytes;
 use tokio::runtime::Runtime;
@@ -13,7 +13,8 @@ use super::scan::{Scan, probe};
 use super::{AnalysisError, LongReplay, granted_ttls};
 use crate::client::{Client, Error, MAX_IN_FLIGHT, Pipeline};
 use crate::keys::analysis::{
-    Deletions, Fetch, KeyHistory, OnProgress, Recent, Scope, Selector, Source, SourceError, Stream,
+    Deletions, Fetch, KeyHistory, KeyScope, KeySelector, KeySource, OnProgress, Recent,
+    SourceError, SourceStream,
 };
 use crate::pb::etcdserverpb::{RangeRequest, ResponseHeader};
 use crate::pb::mvccpb::{Event, KeyValue};
@@ -46,7 +47,7 @@ impl<'r> ClusterSource<'r> {
     pub(crate) fn open(
         client: Client,
         runtime: &'r Runtime,
-        selector: &Selector,
+        selector: &KeySelector,
         revision: i64,
     ) -> Result<Self, SourceError> {
         Self::open_with(client, runtime, selector, revision, false)
@@ -56,7 +57,7 @@ impl<'r> ClusterSource<'r> {
     pub(crate) fn open_with(
         client: Client,
         runtime: &'r Runtime,
-        selector: &Selector,
+        selector: &KeySelector,
         revision: i64,
         serializable: bool,
     ) -> Result<Self, SourceError> {
@@ -66,7 +67,7 @@ impl<'r> ClusterSource<'r> {
         let request = RangeRequest {
             revision,
             serializable,
-            ..probe(scope.unwrap_or(&Scope::Prefix(Vec::new())))
+            ..probe(scope.unwrap_or(&KeyScope::Prefix(Vec::new())))
         };
         let header = runtime.block_on(async { client.range(request).await })?.header;
         let header = header.unwrap_or_default();
@@ -84,7 +85,7 @@ impl<'r> ClusterSource<'r> {
         Ok(self.runtime.block_on(remaining_ttls(&self.client, &Pipeline::default(), ids))?)
     }
 
-    fn replay<'a>(&'a self, selector: &'a Selector) -> Result<Replay<'a>, AnalysisError> {
+    fn replay<'a>(&'a self, selector: &'a KeySelector) -> Result<Replay<'a>, AnalysisError> {
         let load = Load::new(self.header.revision, self.long_replay);
         self.runtime.block_on(Replay::new(&self.client, selector, self.revision, load))
     }
@@ -97,7 +98,7 @@ impl<'r> ClusterSource<'r> {
     /// Returns the latest changes of the selected keys, oldest first.
     pub(crate) fn recent(
         &self,
-        selector: &Selector,
+        selector: &KeySelector,
         recent: Recent,
     ) -> Result<KeyHistory<'_>, SourceError> {
         let (compact_revision, mut events) =
@@ -125,7 +126,7 @@ impl<'r> ClusterSource<'r> {
 /// Returns the items of each batch, until `next` returns `None`.
 fn batches<'a, T: 'a>(
     mut next: impl FnMut() -> Result<Option<Vec<T>>, Error> + 'a,
-) -> Stream<'a, T> {
+) -> SourceStream<'a, T> {
     let mut batch = Vec::new().into_iter();
     Box::new(std::iter::from_fn(move || {
         while batch.len() == 0 {
@@ -138,17 +139,17 @@ fn batches<'a, T: 'a>(
     }))
 }
 
-impl Source for ClusterSource<'_> {
+impl KeySource for ClusterSource<'_> {
     fn revision(&self) -> i64 {
         self.revision
     }
 
     fn scan<'a>(
         &'a self,
-        selector: &'a Selector,
+        selector: &'a KeySelector,
         fetch: Fetch<'a>,
         progress: OnProgress<'a>,
-    ) -> Result<Stream<'a, KeyValue>, SourceError> {
+    ) -> Result<SourceStream<'a, KeyValue>, SourceError> {
         let options = RangeRequest {
             revision: self.revision,
             keys_only: matches!(fetch, Fetch::Keys),
@@ -168,7 +169,7 @@ impl Source for ClusterSource<'_> {
 
     fn changes(
         &self,
-        selector: &Selector,
+        selector: &KeySelector,
         _: OnProgress<'_>,
     ) -> Result<KeyHistory<'_>, SourceError> {
         let (compact_revision, events) = self.runtime.block_on(changes(&self.replay(selector)?))?;
@@ -181,7 +182,7 @@ impl Source for ClusterSource<'_> {
 
     fn deleted<'a>(
         &'a self,
-        selector: &'a Selector,
+        selector: &'a KeySelector,
         progress: OnProgress<'a>,
     ) -> Result<Deletions<'a>, SourceError> {
         let deleted = self.runtime.block_on(deletions(&self.replay(selector)?))?;
@@ -201,8 +202,8 @@ impl Source for ClusterSource<'_> {
 
     fn deleted_keys<'a>(
         &'a self,
-        selector: &'a Selector,
-    ) -> Result<Stream<'a, Bytes>, SourceError> {
+        selector: &'a KeySelector,
+    ) -> Result<SourceStream<'a, Bytes>, SourceError> {
         let deleted = self.runtime.block_on(deletions(&self.replay(selector)?))?;
         Ok(Box::new(deleted.into_iter().map(|(key, _)| Ok(key))))
     }

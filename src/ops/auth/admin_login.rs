@@ -5,11 +5,11 @@
 use std::error::Error;
 use std::path::Path;
 
-use super::Change;
+use super::AuthStep;
 use crate::base::disk::Positioned;
 use crate::client::{Client, Identity};
 use crate::inspect::Database;
-use crate::keys::key_file::seed::{self, Password, PasswordReader, Seed, User};
+use crate::keys::key_file::seed::{self, Password, PasswordReader, Seed, SeedUser};
 use crate::store::auth::{AuthState, ROOT, verify_password};
 
 /// How an administrator can log in.
@@ -29,10 +29,11 @@ pub(crate) enum AdminLogin {
 }
 
 /// Returns the users that have the root role and a password in the file.
-fn admins_with_password(file: &Seed) -> Vec<&User> {
-    let is_admin = |user: &&User| user.name == ROOT || user.roles.iter().any(|role| role == ROOT);
+fn admins_with_password(file: &Seed) -> Vec<&SeedUser> {
+    let is_admin =
+        |user: &&SeedUser| user.name == ROOT || user.roles.iter().any(|role| role == ROOT);
     let has_password =
-        |user: &&User| !matches!(user.password, Password::Unspecified | Password::Disabled);
+        |user: &&SeedUser| !matches!(user.password, Password::Unspecified | Password::Disabled);
     file.users.iter().filter(is_admin).filter(has_password).collect()
 }
 
@@ -43,12 +44,12 @@ fn admins_with_password(file: &Seed) -> Vec<&User> {
 /// them would work.
 pub(crate) async fn find_admin_login(
     file: &Seed,
-    changes: &[Change<'_>],
+    changes: &[AuthStep<'_>],
     reader: &PasswordReader<'_>,
     client: &Client,
 ) -> Result<AdminLogin, seed::Error> {
     let admins = admins_with_password(file);
-    if admins.iter().any(|user| changes.contains(&Change::AddUser { user: &user.name })) {
+    if admins.iter().any(|user| changes.contains(&AuthStep::AddUser { user: &user.name })) {
         return Ok(AdminLogin::KnownPassword);
     }
     let stored = read_stored_users(client).await.map_err(|error| {
@@ -58,7 +59,7 @@ pub(crate) async fn find_admin_login(
     let Some((first, others)) = admins.split_first() else {
         return Ok(find_stored_login(file, &stored, changes, client));
     };
-    let check = |user: &User| check_password(user, &stored, changes, reader);
+    let check = |user: &SeedUser| check_password(user, &stored, changes, reader);
     if !others.iter().any(|user| check(user).is_ok()) {
         check(first)?;
     }
@@ -67,9 +68,9 @@ pub(crate) async fn find_admin_login(
 
 /// Fails unless the existing `user` can log in with its password from the file after `changes`.
 fn check_password(
-    user: &User,
+    user: &SeedUser,
     stored: &AuthState,
-    changes: &[Change<'_>],
+    changes: &[AuthStep<'_>],
     reader: &PasswordReader<'_>,
 ) -> Result<(), seed::Error> {
     let Some(hash) = stored.user(&user.name).ok().and_then(|it| it.password_hash()) else {
@@ -77,7 +78,7 @@ fn check_password(
             "was created without a password, and etcd cannot add one; delete the user first",
         ));
     };
-    let is_set = changes.contains(&Change::SetPassword { user: &user.name });
+    let is_set = changes.contains(&AuthStep::SetPassword { user: &user.name });
     if is_set || verify_password(reader.read(user)?.unwrap_or_default().as_bytes(), hash) {
         return Ok(());
     }
@@ -90,14 +91,14 @@ fn check_password(
 fn find_stored_login(
     file: &Seed,
     stored: &AuthState,
-    changes: &[Change<'_>],
+    changes: &[AuthStep<'_>],
     client: &Client,
 ) -> AdminLogin {
     let will_be_admin = |user: &str| {
-        let is_demoted = changes.contains(&Change::RevokeRole { user, role: ROOT })
-            || changes.contains(&Change::DeleteUser { user });
+        let is_demoted = changes.contains(&AuthStep::RevokeRole { user, role: ROOT })
+            || changes.contains(&AuthStep::DeleteUser { user });
         let is_admin = stored.user(user).is_ok_and(|it| it.has_role(ROOT));
-        (is_admin && !is_demoted) || changes.contains(&Change::GrantRole { user, role: ROOT })
+        (is_admin && !is_demoted) || changes.contains(&AuthStep::GrantRole { user, role: ROOT })
     };
     // Clients do not log in with an empty password.
     let has_password = |user: &str| {

@@ -10,7 +10,7 @@ use crate::pb::etcdserverpb::{AuthRoleGetRequest, AuthUserGetRequest, RangeReque
 use crate::store::auth::ROOT;
 
 #[derive(Default)]
-pub(crate) struct Caller {
+pub(crate) struct CallerRights {
     pub(crate) cluster_id: Option<u64>,
     pub(crate) auth_enabled: bool,
     /// `None` if authentication is off, or if a token does not name its user.
@@ -19,7 +19,7 @@ pub(crate) struct Caller {
     pub(crate) roles: Option<BTreeMap<String, Vec<Permission>>>,
 }
 
-impl Caller {
+impl CallerRights {
     /// Fails if the cluster needs a login, and does not accept the client's.
     pub(crate) async fn read(client: &Client) -> Result<Self, Error> {
         let auth_enabled = match is_auth_enabled(client).await {

@@ -1,13 +1,13 @@
 //! One call that changes users or roles.
 
-use super::Passwords;
+use super::UserPasswords;
 use crate::client::{Client, Error};
 use crate::pb::authpb::{Permission, UserAddOptions};
 use crate::pb::etcdserverpb as pb;
 
 /// A step of a plan. It holds no password, so it is safe to print.
 #[derive(Debug, Clone, PartialEq)]
-pub(crate) enum Change<'a> {
+pub(crate) enum AuthStep<'a> {
     AddRole {
         role: &'a str,
     },
@@ -50,7 +50,7 @@ pub(crate) enum Change<'a> {
     EnableAuth,
 }
 
-impl Change<'_> {
+impl AuthStep<'_> {
     /// Returns the name of the RPC.
     pub(crate) fn method(&self) -> &'static str {
         match self {
@@ -71,7 +71,7 @@ impl Change<'_> {
     pub(crate) async fn send(
         &self,
         client: &Client,
-        passwords: &Passwords<'_>,
+        passwords: &UserPasswords<'_>,
     ) -> Result<(), Error> {
         match self.clone() {
             Self::AddRole { role } => {

@@ -4,9 +4,9 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use super::admin_login::read_stored_users;
-use crate::base::password::Flaw;
+use crate::base::password::PasswordFlaw;
 use crate::client::{self, Client};
-use crate::keys::key_file::seed::{self, Accounts, Password, PasswordReader, Seed, User};
+use crate::keys::key_file::seed::{self, Accounts, Password, PasswordReader, Seed, SeedUser};
 use crate::pb::errors;
 use crate::store::auth::ROOT;
 
@@ -20,17 +20,18 @@ pub(crate) enum PasswordError {
 
 /// The passwords to set, by user. The type has no `Debug`, so it cannot be logged.
 #[derive(Default)]
-pub(crate) struct Passwords<'a>(BTreeMap<&'a str, String>);
+pub(crate) struct UserPasswords<'a>(BTreeMap<&'a str, String>);
 
-impl<'a> Passwords<'a> {
+impl<'a> UserPasswords<'a> {
     pub(super) fn get(&self, user: &str) -> Option<&str> {
         self.0.get(user).map(String::as_str)
     }
 
     /// Returns a warning for each doubtful password that is inline or about to be set.
     pub(crate) fn warnings(&self, file: &Seed) -> Vec<seed::Error> {
-        let check =
-            |user: &User| user.check_password(self.get(&user.name).or(user.password.text())?).err();
+        let check = |user: &SeedUser| {
+            user.check_password(self.get(&user.name).or(user.password.text())?).err()
+        };
         file.users.iter().filter_map(check).map(|(_, warning)| warning).collect()
     }
 
@@ -75,10 +76,13 @@ impl<'a> Passwords<'a> {
     }
 }
 
-fn read(user: &User, reader: &PasswordReader<'_>) -> Result<Option<String>, seed::Error> {
+fn read(user: &SeedUser, reader: &PasswordReader<'_>) -> Result<Option<String>, seed::Error> {
     let password = reader.read(user)?;
     match password.as_ref().map(|text| user.check_password(text)) {
-        Some(Err((Flaw::Empty | Flaw::TooLong | Flaw::Variable, error))) => Err(error),
+        Some(Err((
+            PasswordFlaw::Empty | PasswordFlaw::TooLong | PasswordFlaw::Variable,
+            error,
+        ))) => Err(error),
         _ => Ok(password),
     }
 }
@@ -92,7 +96,7 @@ pub(crate) async fn find_unwanted_passwords(
     client: &Client,
     snapshot_timeout: Duration,
 ) -> Result<Vec<seed::Error>, Box<dyn std::error::Error>> {
-    let is_candidate = |user: &&User| {
+    let is_candidate = |user: &&SeedUser| {
         matches!(user.password, Password::Disabled) && cluster.users.contains_key(&user.name)
     };
     let users: Vec<_> = file.users.iter().filter(is_candidate).collect();
@@ -148,7 +152,11 @@ pub(crate) async fn find_rejected_passwords(
     Ok(found)
 }
 
-async fn is_current(user: &User, password: &str, client: &Client) -> Result<bool, PasswordError> {
+async fn is_current(
+    user: &SeedUser,
+    password: &str,
+    client: &Client,
+) -> Result<bool, PasswordError> {
     match client.is_password_valid(&user.name, password).await {
         // etcd would report success for a new password, and still reject every login.
         Err(error) if error.is(errors::NO_PASSWORD_USER) => {

@@ -11,22 +11,22 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use bytes::Bytes;
 
-use super::Change;
-use crate::keys::key_file::seed::{Error, Range, Role, access_by_range};
+use super::AuthStep;
+use crate::keys::key_file::seed::{Error, PermissionRange, SeedRole, access_by_range};
 use crate::pb::authpb::Permission;
 use crate::pb::authpb::permission::Type as Access;
 
 #[derive(Default)]
 pub(super) struct RoleChanges<'a> {
     /// The steps that only add access.
-    pub(super) grants: Vec<Change<'a>>,
+    pub(super) grants: Vec<AuthStep<'a>>,
     /// The steps that remove access. They must follow the grants of all roles and users.
-    pub(super) revokes: Vec<Change<'a>>,
+    pub(super) revokes: Vec<AuthStep<'a>>,
 }
 
 /// Returns the steps that turn the `stored` permissions into those of `declared`.
 pub(super) fn compare<'a>(
-    declared: &'a Role,
+    declared: &'a SeedRole,
     stored: &[Permission],
 ) -> Result<RoleChanges<'a>, Error> {
     let role = declared.name.as_str();
@@ -42,14 +42,14 @@ pub(super) fn compare<'a>(
     // These come first, because they include the temporary permissions of an interrupted run.
     for (range, &access) in current.iter().filter(|(range, _)| !wanted.contains_key(range)) {
         let permission = range.with_access(access);
-        changes.revokes.push(Change::RevokePermission { role, permission, temporary: false });
+        changes.revokes.push(AuthStep::RevokePermission { role, permission, temporary: false });
     }
     let mut shared_keys = repeated_keys(stored);
     shared_keys.extend(repeated_keys(&declared.permissions));
     for (range, &access) in &wanted {
         let permission = range.with_access(access);
         let Some(&before) = current.get(range) else {
-            changes.grants.push(Change::GrantPermission { role, permission, temporary: false });
+            changes.grants.push(AuthStep::GrantPermission { role, permission, temporary: false });
             continue;
         };
         if before == access {
@@ -59,7 +59,7 @@ pub(super) fn compare<'a>(
         // old access until another role provides it.
         if before != Access::Readwrite {
             let permission = range.with_access(Access::Readwrite);
-            changes.grants.push(Change::UpdatePermission { role, permission });
+            changes.grants.push(AuthStep::UpdatePermission { role, permission });
         }
         if access == Access::Readwrite {
             continue;
@@ -67,7 +67,7 @@ pub(super) fn compare<'a>(
         if shared_keys.contains(&range.key) {
             changes.revokes.extend(replace(declared, range, &wanted)?);
         } else {
-            changes.revokes.push(Change::UpdatePermission { role, permission });
+            changes.revokes.push(AuthStep::UpdatePermission { role, permission });
         }
     }
     Ok(changes)
@@ -81,10 +81,10 @@ fn repeated_keys(permissions: &[Permission]) -> BTreeSet<&Bytes> {
 /// Reduces a range from readwrite by revoking it and granting it again. Temporary permissions
 /// cover the same keys in between.
 fn replace<'a>(
-    declared: &'a Role,
-    range: &Range,
-    wanted: &BTreeMap<Range, Access>,
-) -> Result<Vec<Change<'a>>, Error> {
+    declared: &'a SeedRole,
+    range: &PermissionRange,
+    wanted: &BTreeMap<PermissionRange, Access>,
+) -> Result<Vec<AuthStep<'a>>, Error> {
     let role = declared.name.as_str();
     let cover = equivalent_ranges(range);
     if cover.iter().any(|part| wanted.contains_key(part)) {
@@ -96,12 +96,12 @@ fn replace<'a>(
         return Err(Error::new(declared.line, reason));
     }
     let access = wanted[range];
-    let grant = |range: &Range, temporary| Change::GrantPermission {
+    let grant = |range: &PermissionRange, temporary| AuthStep::GrantPermission {
         role,
         permission: range.with_access(access),
         temporary,
     };
-    let revoke = |range: &Range, access, temporary| Change::RevokePermission {
+    let revoke = |range: &PermissionRange, access, temporary| AuthStep::RevokePermission {
         role,
         permission: range.with_access(access),
         temporary,
@@ -113,14 +113,14 @@ fn replace<'a>(
 }
 
 /// Returns other ranges that together hold exactly the keys of a range.
-fn equivalent_ranges(Range { key, end }: &Range) -> Vec<Range> {
+fn equivalent_ranges(PermissionRange { key, end }: &PermissionRange) -> Vec<PermissionRange> {
     let successor = Bytes::from([key, &[0][..]].concat());
-    let first_key = Range { key: key.clone(), end: successor.clone() };
+    let first_key = PermissionRange { key: key.clone(), end: successor.clone() };
     if end.is_empty() {
         vec![first_key]
     } else if *end == successor {
-        vec![Range { key: key.clone(), end: Bytes::new() }]
+        vec![PermissionRange { key: key.clone(), end: Bytes::new() }]
     } else {
-        vec![first_key, Range { key: successor, end: end.clone() }]
+        vec![first_key, PermissionRange { key: successor, end: end.clone() }]
     }
 }

@@ -2,17 +2,17 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::{Change, Passwords, permissions};
-use crate::keys::key_file::seed::{Accounts, Error, Password, Seed, User};
+use super::{AuthStep, UserPasswords, permissions};
+use crate::keys::key_file::seed::{Accounts, Error, Password, Seed, SeedUser};
 use crate::store::auth::{MAX_NAME_BYTES, ROOT};
 
-pub(crate) struct Options<'a> {
+pub(crate) struct AuthPlanOptions<'a> {
     /// Delete the users and roles that the file omits.
     pub(crate) prune: bool,
     /// The user that the client's credentials name.
     pub(crate) caller: Option<&'a str>,
     /// An existing user gets a new password if it is in here.
-    pub(crate) passwords: &'a Passwords<'a>,
+    pub(crate) passwords: &'a UserPasswords<'a>,
 }
 
 /// Returns the calls that make `cluster` match `file`, in the order in which they must be made.
@@ -22,8 +22,8 @@ pub(crate) struct Options<'a> {
 pub(crate) fn plan<'a>(
     file: &'a Seed,
     cluster: &'a Accounts,
-    options: &Options<'_>,
-) -> Result<Vec<Change<'a>>, Error> {
+    options: &AuthPlanOptions<'_>,
+) -> Result<Vec<AuthStep<'a>>, Error> {
     let users = file.users.iter().map(|user| (user.name.as_str(), user)).collect();
     let mut planner =
         Planner { file, users, cluster, options, grants: Vec::new(), revokes: Vec::new() };
@@ -41,11 +41,11 @@ pub(crate) fn plan<'a>(
 struct Planner<'a, 'o> {
     file: &'a Seed,
     /// The users of the file, by name.
-    users: BTreeMap<&'a str, &'a User>,
+    users: BTreeMap<&'a str, &'a SeedUser>,
     cluster: &'a Accounts,
-    options: &'o Options<'o>,
-    grants: Vec<Change<'a>>,
-    revokes: Vec<Change<'a>>,
+    options: &'o AuthPlanOptions<'o>,
+    grants: Vec<AuthStep<'a>>,
+    revokes: Vec<AuthStep<'a>>,
 }
 
 impl<'a> Planner<'a, '_> {
@@ -54,7 +54,7 @@ impl<'a> Planner<'a, '_> {
             check_name(&role.name, role.line)?;
             let stored = self.cluster.roles.get(&role.name);
             if stored.is_none() {
-                self.grants.push(Change::AddRole { role: &role.name });
+                self.grants.push(AuthStep::AddRole { role: &role.name });
             }
             // The root role permits everything, and newer releases hide what is stored for it.
             if role.name != ROOT {
@@ -72,26 +72,28 @@ impl<'a> Planner<'a, '_> {
             check_name(user, declared.line)?;
             let stored = self.cluster.users.get(user);
             if stored.is_none() {
-                self.grants.push(Change::AddUser { user });
+                self.grants.push(AuthStep::AddUser { user });
             }
             let current: BTreeSet<_> = stored.into_iter().flatten().map(String::as_str).collect();
             let wanted = self.wanted_roles(declared);
             if !wanted.contains(ROOT) {
                 self.check_demotion(user, declared.line)?;
             }
-            self.grants
-                .extend(wanted.difference(&current).map(|&role| Change::GrantRole { user, role }));
-            self.revokes
-                .extend(current.difference(&wanted).map(|&role| Change::RevokeRole { user, role }));
+            self.grants.extend(
+                wanted.difference(&current).map(|&role| AuthStep::GrantRole { user, role }),
+            );
+            self.revokes.extend(
+                current.difference(&wanted).map(|&role| AuthStep::RevokeRole { user, role }),
+            );
         }
         // etcd enables auth only if root has the root role, even if the file omits that user.
         if self.wants_auth() && !self.users.contains_key(ROOT) && !self.is_admin(ROOT) {
-            self.grants.push(Change::GrantRole { user: ROOT, role: ROOT });
+            self.grants.push(AuthStep::GrantRole { user: ROOT, role: ROOT });
         }
         Ok(())
     }
 
-    fn wanted_roles(&self, user: &'a User) -> BTreeSet<&'a str> {
+    fn wanted_roles(&self, user: &'a SeedUser) -> BTreeSet<&'a str> {
         let mut roles: BTreeSet<_> = user.roles.iter().map(String::as_str).collect();
         // As in a seed, root gets the root role. The exception lets an export apply unchanged to a
         // cluster whose root does not have that role yet.
@@ -104,9 +106,9 @@ impl<'a> Planner<'a, '_> {
 
     /// Creates the root role if the plan grants it and nothing defines it, as a seed does.
     fn define_root_role(&mut self) {
-        let add = Change::AddRole { role: ROOT };
+        let add = AuthStep::AddRole { role: ROOT };
         let is_granted =
-            self.grants.iter().any(|it| matches!(it, Change::GrantRole { role: ROOT, .. }));
+            self.grants.iter().any(|it| matches!(it, AuthStep::GrantRole { role: ROOT, .. }));
         if is_granted && !self.cluster.roles.contains_key(ROOT) && !self.grants.contains(&add) {
             self.grants.insert(0, add);
         }
@@ -120,28 +122,28 @@ impl<'a> Planner<'a, '_> {
         for user in self.cluster.users.keys().map(String::as_str) {
             if user != ROOT && !self.users.contains_key(user) {
                 self.check_demotion(user, None)?;
-                self.revokes.push(Change::DeleteUser { user });
+                self.revokes.push(AuthStep::DeleteUser { user });
             }
         }
         let declared: BTreeSet<_> = self.file.roles.iter().map(|role| &role.name).collect();
         for role in self.cluster.roles.keys() {
             if role != ROOT && !declared.contains(role) {
-                self.revokes.push(Change::DeleteRole { role });
+                self.revokes.push(AuthStep::DeleteRole { role });
             }
         }
         Ok(())
     }
 
-    fn set_passwords(&self) -> Vec<Change<'a>> {
+    fn set_passwords(&self) -> Vec<AuthStep<'a>> {
         let existing = self.cluster.users.keys().map(String::as_str);
         let mut users: Vec<_> =
             existing.filter(|user| self.options.passwords.get(user).is_some()).collect();
         // The caller comes last, because its new password invalidates the client's credentials.
         users.sort_by_key(|user| self.may_be_caller(user));
-        users.into_iter().map(|user| Change::SetPassword { user }).collect()
+        users.into_iter().map(|user| AuthStep::SetPassword { user }).collect()
     }
 
-    fn enable_auth(&self) -> Result<Option<Change<'a>>, Error> {
+    fn enable_auth(&self) -> Result<Option<AuthStep<'a>>, Error> {
         if !self.wants_auth() || self.cluster.auth_enabled {
             return Ok(None);
         }
@@ -149,7 +151,7 @@ impl<'a> Planner<'a, '_> {
             let reason = "`auth: true` needs the user root; add it to users";
             return Err(Error::new(self.file.auth_line, reason));
         }
-        Ok(Some(Change::EnableAuth))
+        Ok(Some(AuthStep::EnableAuth))
     }
 
     /// Fails if `user`, who will not have the root role, may be the caller.

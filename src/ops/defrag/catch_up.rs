@@ -5,9 +5,9 @@ use std::time::Duration;
 
 use tokio::time::{Instant, sleep};
 
-use super::report::{DefragError, Event, Report};
+use super::report::{DefragCallback, DefragEvent, OnlineDefragError};
 use crate::ops::leadership::is_leader;
-use crate::ops::survey::Probe;
+use crate::ops::survey::MemberProbe;
 
 const MAX_WAIT: Duration = Duration::from_secs(60);
 const POLL_INTERVAL: Duration = Duration::from_millis(200);
@@ -22,10 +22,10 @@ pub(super) enum Turn {
 
 /// Only a member that `is_alone` in the run gets its turn without a quorum.
 pub(super) async fn before_turn(
-    member: &Probe,
+    member: &MemberProbe,
     is_alone: bool,
     timeout: Duration,
-    report: Report<'_>,
+    report: DefragCallback<'_>,
 ) -> io::Result<Turn> {
     let endpoint = &member.name;
     let deadline = Instant::now() + timeout.min(MAX_WAIT);
@@ -41,21 +41,24 @@ pub(super) async fn before_turn(
         }
         if !has_reported {
             has_reported = true;
-            report(Event::AwaitsCatchUp { endpoint })?;
+            report(DefragEvent::AwaitsCatchUp { endpoint })?;
         } else if Instant::now() >= deadline {
             let reason = &format!("it has not caught up ({})", gap.reason);
-            return report(Event::Behind { endpoint, reason }).map(|()| Turn::Skipped);
+            return report(DefragEvent::Behind { endpoint, reason }).map(|()| Turn::Skipped);
         }
         sleep(POLL_INTERVAL).await;
     }
 }
 
 /// Waits until the member has applied the writes that it missed.
-pub(super) async fn after_turn(member: &Probe) -> Result<(), DefragError> {
+pub(super) async fn after_turn(member: &MemberProbe) -> Result<(), OnlineDefragError> {
     let started = Instant::now();
     while member.confirm_caught_up().await.is_err() {
         if started.elapsed() >= MAX_WAIT {
-            return Err(DefragError::Lagging { endpoint: member.name.clone(), after: MAX_WAIT });
+            return Err(OnlineDefragError::Lagging {
+                endpoint: member.name.clone(),
+                after: MAX_WAIT,
+            });
         }
         sleep(POLL_INTERVAL).await;
     }

@@ -4,7 +4,7 @@ use crate::pb::etcdserverpb::StatusResponse;
 
 /// A comparison of a database's size with a limit.
 #[derive(Debug, Clone, Copy, PartialEq)]
-pub(crate) struct Condition {
+pub(crate) struct SizeCondition {
     quantity: Quantity,
     above: bool,
     limit: Limit,
@@ -26,7 +26,7 @@ enum Limit {
     Percent(f64),
 }
 
-impl Condition {
+impl SizeCondition {
     #[expect(clippy::cast_precision_loss, reason = "units are exact in an f64")]
     pub(crate) fn parse(text: &str) -> Result<Self, &'static str> {
         let at = text.find(['<', '>']).ok_or("expected < or >")?;
@@ -109,7 +109,7 @@ mod tests {
             ("size>1", false),
             ("quota>1%", false),
         ] {
-            let condition = Condition::parse(text).unwrap();
+            let condition = SizeCondition::parse(text).unwrap();
             assert_eq!(condition.may_change_with_use(&status(100, 80)), is_open, "{text}");
         }
     }
@@ -130,7 +130,7 @@ mod tests {
             ("quota>80%", 801, 0, true),
             ("quota>80%", 800, 800, false),
         ] {
-            let condition = Condition::parse(text).unwrap();
+            let condition = SizeCondition::parse(text).unwrap();
             let result = condition.holds(&status(size, used), Some(1000));
             assert_eq!(result, Some(holds), "{text} of {used}/{size}");
         }
@@ -146,8 +146,8 @@ mod tests {
             "size>80%",
             "quota>1GB",
         ] {
-            assert!(Condition::parse(text).is_err(), "{text}");
+            assert!(SizeCondition::parse(text).is_err(), "{text}");
         }
-        assert_eq!(Condition::parse("quota>1%").unwrap().holds(&status(9, 9), None), None);
+        assert_eq!(SizeCondition::parse("quota>1%").unwrap().holds(&status(9, 9), None), None);
     }
 }

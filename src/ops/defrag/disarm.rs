@@ -2,23 +2,26 @@
 
 use futures_util::future::join_all;
 
-use super::report::{DefragError, Event, Report};
+use super::report::{DefragCallback, DefragEvent, OnlineDefragError};
 use super::rolling::PROBE_TIMEOUT;
 use crate::base::excerpt::Url;
 use crate::client::Client;
 use crate::client::members::{Topology, display_name};
 use crate::ops::space::{fits, quota_of};
-use crate::ops::survey::{Gap, METRICS_HINT, MemberSurvey, Probe, Source};
+use crate::ops::survey::{EvidenceGap, EvidenceSource, METRICS_HINT, MemberProbe, MemberSurvey};
 use crate::pb::etcdserverpb::alarm_request::AlarmAction;
 use crate::pb::etcdserverpb::{AlarmRequest, AlarmType, StatusResponse};
 
 /// Returns a member's quota in bytes.
-pub(super) async fn quota(member: &Probe, status: &StatusResponse) -> Result<i64, Gap> {
+pub(super) async fn quota(
+    member: &MemberProbe,
+    status: &StatusResponse,
+) -> Result<i64, EvidenceGap> {
     if let Some(quota) = quota_of(status, "") {
         return Ok(quota);
     }
     let quota = quota_of(status, &member.metrics().await.required()?.text);
-    quota.ok_or_else(|| member.gap(Source::Metrics, "the page has no quota"))
+    quota.ok_or_else(|| member.gap(EvidenceSource::Metrics, "the page has no quota"))
 }
 
 /// Clears every NOSPACE alarm, and no other alarm.
@@ -29,13 +32,13 @@ pub(super) async fn disarm(
     client: &Client,
     metrics_urls: &[Url],
     dry_run: bool,
-    report: Report<'_>,
-) -> Result<(), DefragError> {
+    report: DefragCallback<'_>,
+) -> Result<(), OnlineDefragError> {
     let list = AlarmRequest { action: AlarmAction::Get.into(), ..AlarmRequest::default() };
     let mut alarms = client.alarm(list).await?.alarms;
     alarms.retain(|alarm| alarm.alarm() == AlarmType::Nospace);
     if dry_run || alarms.is_empty() {
-        return Ok(report(Event::Disarmed { alarms: alarms.len() })?);
+        return Ok(report(DefragEvent::Disarmed { alarms: alarms.len() })?);
     }
     let doubts = check_room(client, metrics_urls).await?;
     for alarm in &alarms {
@@ -44,9 +47,9 @@ pub(super) async fn disarm(
             .alarm(AlarmRequest { action, member_id: alarm.member_id, alarm: alarm.alarm })
             .await?;
     }
-    report(Event::Disarmed { alarms: alarms.len() })?;
+    report(DefragEvent::Disarmed { alarms: alarms.len() })?;
     for (member, reason) in &doubts {
-        report(Event::AlarmMayReturn { member, reason })?;
+        report(DefragEvent::AlarmMayReturn { member, reason })?;
     }
     Ok(())
 }
@@ -55,7 +58,7 @@ pub(super) async fn disarm(
 async fn check_room(
     client: &Client,
     metrics_urls: &[Url],
-) -> Result<Vec<(String, String)>, DefragError> {
+) -> Result<Vec<(String, String)>, OnlineDefragError> {
     let survey = MemberSurvey::new(Topology::discover(client).await?, metrics_urls);
     let topology = &survey.topology;
     let hurried = &client.within(PROBE_TIMEOUT);
@@ -75,7 +78,7 @@ async fn check_room(
         let reason = match sizes {
             Ok((size, Ok(quota))) if size >= quota => {
                 let is_learner = listed.is_learner;
-                return Err(DefragError::StillFull { member, is_learner, size, quota });
+                return Err(OnlineDefragError::StillFull { member, is_learner, size, quota });
             }
             Ok((size, Ok(quota))) if fits(size, quota) => continue,
             Ok((size, Ok(quota))) => {

@@ -22,6 +22,6 @@ mod rolling;
 mod transfers;
 mod usage;
 
-pub(crate) use condition::Condition;
-pub(crate) use report::{DefragError, Event};
+pub(crate) use condition::SizeCondition;
+pub(crate) use report::{DefragEvent, OnlineDefragError};
 pub(crate) use rolling::{DefragOptions, defragment};

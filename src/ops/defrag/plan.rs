@@ -3,13 +3,13 @@
 use futures_util::future::join_all;
 use tokio::time::Instant;
 
-use super::report::{DefragError, Event, Report};
+use super::report::{DefragCallback, DefragEvent, OnlineDefragError};
 use super::rolling::{DefragOptions, PROBE_TIMEOUT};
 use crate::client::choice::Candidate;
 use crate::client::members::header;
 use crate::client::{Cause, Client, Error, Failure};
 use crate::ops::leadership::is_leader;
-use crate::ops::survey::Probe;
+use crate::ops::survey::MemberProbe;
 use crate::pb::etcdserverpb::StatusResponse;
 
 const NO_LEADER: &str = "it has no leader";
@@ -18,24 +18,24 @@ const NO_LEADER: &str = "it has no leader";
 pub(super) async fn plan(
     client: &Client,
     options: &DefragOptions<'_>,
-    report: Report<'_>,
-) -> Result<Vec<(StatusResponse, String)>, DefragError> {
+    report: DefragCallback<'_>,
+) -> Result<Vec<(StatusResponse, String)>, OnlineDefragError> {
     if options.needs_cluster() {
         let vetted = client.vet_endpoints().await?;
         if let Some(doubt) = vetted.iter().find(|it| !it.is_in_cluster()).and_then(Candidate::doubt)
         {
-            return Err(DefragError::Stray(doubt));
+            return Err(OnlineDefragError::Stray(doubt));
         }
     }
     let mut members = find_voters(client, options.force, report).await?;
     members.sort_by_key(|(status, _)| (is_leader(status), header(status).member_id));
     let is_alone = members.len() == 1 && !options.needs_cluster();
     if !is_alone && !options.force {
-        if let Err(DefragError::NoLeader) = check_leader(&members) {
-            return Err(DefragError::NoLeader);
+        if let Err(OnlineDefragError::NoLeader) = check_leader(&members) {
+            return Err(OnlineDefragError::NoLeader);
         }
         for (_, endpoint) in members.extract_if(.., |(status, _)| status.leader == 0) {
-            report(Event::Behind { endpoint: &endpoint, reason: NO_LEADER })?;
+            report(DefragEvent::Behind { endpoint: &endpoint, reason: NO_LEADER })?;
         }
     }
     // A load balancer can lead to another member than it did when the endpoints were chosen.
@@ -45,11 +45,11 @@ pub(super) async fn plan(
         && let Some(at) = (1..members.len()).find(|at| id(at - 1) == id(*at))
     {
         let (one, other) = (members[at - 1].1.clone(), members[at].1.clone());
-        return Err(DefragError::SameMember { one, other });
+        return Err(OnlineDefragError::SameMember { one, other });
     }
     let mut alarms = members.iter().flat_map(|(status, _)| &status.errors);
     if options.compact && alarms.any(|text| text.contains("CORRUPT")) {
-        return Err(DefragError::Corrupt);
+        return Err(OnlineDefragError::Corrupt);
     }
     Ok(members)
 }
@@ -57,8 +57,8 @@ pub(super) async fn plan(
 async fn find_voters(
     client: &Client,
     force: bool,
-    report: Report<'_>,
-) -> Result<Vec<(StatusResponse, String)>, DefragError> {
+    report: DefragCallback<'_>,
+) -> Result<Vec<(StatusResponse, String)>, OnlineDefragError> {
     let started = Instant::now();
     let replies = client
         .endpoints()
@@ -70,17 +70,19 @@ async fn find_voters(
         match status {
             // A member without a leader blocks on a new login token.
             Err(error) if is_pending(&error) && is_leaderless(client, &endpoint).await => {
-                report(Event::Behind { endpoint: &endpoint, reason: NO_LEADER })?;
+                report(DefragEvent::Behind { endpoint: &endpoint, reason: NO_LEADER })?;
             }
             Err(error) if is_pending(&error) && !force => {
-                return Err(DefragError::Busy { endpoint });
+                return Err(OnlineDefragError::Busy { endpoint });
             }
             Err(error @ (Error::Unreachable(_) | Error::Deadline { .. })) => {
-                report(Event::Unreachable { endpoint: &endpoint, took, error: &error })?;
+                report(DefragEvent::Unreachable { endpoint: &endpoint, took, error: &error })?;
             }
             Err(error) => return Err(error.into()),
             Ok(_) if client.at(&endpoint).is_grpc_proxy().await => proxies.push(endpoint),
-            Ok(status) if status.is_learner => report(Event::Learner { endpoint: &endpoint })?,
+            Ok(status) if status.is_learner => {
+                report(DefragEvent::Learner { endpoint: &endpoint })?
+            }
             Ok(status) => members.push((status, endpoint)),
         }
     }
@@ -88,7 +90,7 @@ async fn find_voters(
         if members.is_empty() {
             return Err(Error::GrpcProxy { endpoint }.into());
         }
-        report(Event::Proxy { endpoint: &endpoint })?;
+        report(DefragEvent::Proxy { endpoint: &endpoint })?;
     }
     Ok(members)
 }
@@ -104,7 +106,10 @@ async fn is_leaderless(client: &Client, endpoint: &str) -> bool {
 }
 
 /// The next member stops serving, so all must still answer and have a leader, as at the start.
-pub(super) async fn check_again(client: &Client, members: &[Probe]) -> Result<(), DefragError> {
+pub(super) async fn check_again(
+    client: &Client,
+    members: &[MemberProbe],
+) -> Result<(), OnlineDefragError> {
     let mut statuses = Vec::new();
     for member in members {
         statuses.push((client.at(&member.name).status().await?, member.name.clone()));
@@ -112,12 +117,12 @@ pub(super) async fn check_again(client: &Client, members: &[Probe]) -> Result<()
     check_leader(&statuses)
 }
 
-fn check_leader(members: &[(StatusResponse, String)]) -> Result<(), DefragError> {
+fn check_leader(members: &[(StatusResponse, String)]) -> Result<(), OnlineDefragError> {
     match members.iter().find(|(status, _)| status.leader == 0) {
         None => Ok(()),
         Some(_) if members.iter().all(|(status, _)| status.leader == 0) => {
-            Err(DefragError::NoLeader)
+            Err(OnlineDefragError::NoLeader)
         }
-        Some((_, endpoint)) => Err(DefragError::CutOff { endpoint: endpoint.clone() }),
+        Some((_, endpoint)) => Err(OnlineDefragError::CutOff { endpoint: endpoint.clone() }),
     }
 }

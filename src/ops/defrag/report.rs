@@ -7,11 +7,11 @@ use crate::client::Error;
 use crate::ops::survey::{Transfer, Unchecked};
 
 /// Receives each step when it is done. A dry run reports the steps that it would take.
-pub(super) type Report<'r> = &'r mut dyn FnMut(Event<'_>) -> io::Result<()>;
+pub(super) type DefragCallback<'r> = &'r mut dyn FnMut(DefragEvent<'_>) -> io::Result<()>;
 
 /// One step. Sizes are in bytes.
 #[derive(Debug)]
-pub(crate) enum Event<'e> {
+pub(crate) enum DefragEvent<'e> {
     /// The member was skipped, because learners reject defragmentation.
     Learner {
         endpoint: &'e str,
@@ -20,13 +20,13 @@ pub(crate) enum Event<'e> {
     Proxy {
         endpoint: &'e str,
     },
-    /// The member was skipped, because its database does not meet the `Condition`.
+    /// The member was skipped, because its database does not meet the `SizeCondition`.
     Skipped {
         endpoint: &'e str,
         size: i64,
         in_use: i64,
     },
-    /// A dry run has applied the `Condition` to a size in use that may be too high.
+    /// A dry run has applied the `SizeCondition` to a size in use that may be too high.
     Unmeasured {
         endpoint: &'e str,
     },
@@ -82,7 +82,7 @@ pub(crate) enum Event<'e> {
 }
 
 #[derive(Debug, thiserror::Error)]
-pub(crate) enum DefragError {
+pub(crate) enum OnlineDefragError {
     #[error(transparent)]
     Request(#[from] Error),
     #[error(transparent)]

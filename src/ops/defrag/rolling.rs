@@ -5,11 +5,11 @@ use std::time::Duration;
 use tokio::time::Instant;
 
 use super::catch_up::{self, Turn};
-use super::condition::Condition;
+use super::condition::SizeCondition;
 use super::disarm::{disarm, quota};
 use super::long_pause::predicts_long_pause;
 use super::plan::{check_again, plan};
-use super::report::{DefragError, Event, Report};
+use super::report::{DefragCallback, DefragEvent, OnlineDefragError};
 use super::transfers::TransferGuard;
 use super::usage::measure;
 use crate::base::excerpt::Url;
@@ -17,7 +17,7 @@ use crate::client::Client;
 use crate::client::choice::revision_read;
 use crate::client::members::header;
 use crate::ops::leadership::{LeaderMove, is_leader, step_down};
-use crate::ops::survey::{Listeners, Probe, alarmed};
+use crate::ops::survey::{Listeners, MemberProbe, alarmed};
 use crate::pb::errors;
 use crate::pb::etcdserverpb::{CompactionRequest, StatusResponse};
 
@@ -28,7 +28,7 @@ pub(super) const PROBE_TIMEOUT: Duration = Duration::from_secs(5);
 pub(crate) struct DefragOptions<'a> {
     /// There is one endpoint for each member of the cluster.
     pub(crate) whole_cluster: bool,
-    pub(crate) condition: Option<Condition>,
+    pub(crate) condition: Option<SizeCondition>,
     pub(crate) compact: bool,
     /// `None` moves the leadership only before a long pause.
     pub(crate) move_leader: Option<bool>,
@@ -53,8 +53,8 @@ impl DefragOptions<'_> {
 pub(crate) async fn defragment(
     client: &Client,
     options: DefragOptions<'_>,
-    report: Report<'_>,
-) -> Result<(), DefragError> {
+    report: DefragCallback<'_>,
+) -> Result<(), OnlineDefragError> {
     let planned = plan(client, &options, report).await?;
     let Some((first, _)) = planned.first() else { return Ok(()) };
     let members = probe_all(&client.within(PROBE_TIMEOUT), &planned, options.metrics_urls).await;
@@ -91,12 +91,12 @@ async fn probe_all(
     client: &Client,
     members: &[(StatusResponse, String)],
     metrics_urls: &[Url],
-) -> Vec<Probe> {
+) -> Vec<MemberProbe> {
     let ids: Vec<_> = members.iter().map(|(status, _)| header(status).member_id).collect();
     // The other URLs may belong to members that are not among the endpoints.
     let listeners = Listeners::read(client, metrics_urls, |_| true).await;
     let probe = |(id, (_, endpoint)): (&u64, &(_, String))| {
-        listeners.attach(client, Probe::new(client, *id, endpoint, endpoint))
+        listeners.attach(client, MemberProbe::new(client, *id, endpoint, endpoint))
     };
     ids.iter().zip(members).map(probe).collect()
 }
@@ -104,7 +104,7 @@ async fn probe_all(
 struct Run<'r> {
     client: &'r Client,
     options: DefragOptions<'r>,
-    report: Report<'r>,
+    report: DefragCallback<'r>,
     /// The run has one member, and no step that needs a quorum.
     is_alone: bool,
     /// The endpoints belong to several clusters, so the client cannot survey each one.
@@ -120,7 +120,11 @@ struct Run<'r> {
 
 impl Run<'_> {
     /// Takes the steps for one member. Returns whether it was defragmented.
-    async fn process(&mut self, probe: &Probe, later: &[Probe]) -> Result<bool, DefragError> {
+    async fn process(
+        &mut self,
+        probe: &MemberProbe,
+        later: &[MemberProbe],
+    ) -> Result<bool, OnlineDefragError> {
         let endpoint = probe.name.as_str();
         let member = self.client.at(endpoint);
         let DefragOptions {
@@ -129,14 +133,14 @@ impl Run<'_> {
         let mut status = member.status().await?;
         if condition.is_some_and(|condition| condition.may_change_with_use(&status)) {
             if dry_run {
-                (self.report)(Event::Unmeasured { endpoint })?;
+                (self.report)(DefragEvent::Unmeasured { endpoint })?;
             } else {
                 status = measure(&member, status, work_timeout).await?;
             }
         }
         if !self.is_selected(probe, &status).await? {
             let StatusResponse { db_size: size, db_size_in_use: in_use, .. } = status;
-            (self.report)(Event::Skipped { endpoint, size, in_use })?;
+            (self.report)(DefragEvent::Skipped { endpoint, size, in_use })?;
             return Ok(false);
         }
         if !dry_run && !force {
@@ -156,7 +160,7 @@ impl Run<'_> {
         self.done.push(header(&status).member_id);
         let before = status.db_size;
         if dry_run {
-            (self.report)(Event::Defragmented { endpoint, took: None, before, after: None })?;
+            (self.report)(DefragEvent::Defragmented { endpoint, took: None, before, after: None })?;
             return Ok(false);
         }
         let started = Instant::now();
@@ -164,16 +168,20 @@ impl Run<'_> {
         let took = started.elapsed();
         if let Err(source) = result {
             let source = Box::new(source);
-            return Err(DefragError::Defragment { endpoint: endpoint.to_owned(), took, source });
+            return Err(OnlineDefragError::Defragment {
+                endpoint: endpoint.to_owned(),
+                took,
+                source,
+            });
         }
         self.longest = self.longest.max(Some(took));
         let after = member.status().await.ok().map(|status| status.db_size);
-        (self.report)(Event::Defragmented { endpoint, took: Some(took), before, after })?;
+        (self.report)(DefragEvent::Defragmented { endpoint, took: Some(took), before, after })?;
         Ok(true)
     }
 
     /// Moves the leadership away from the member, if that was asked for or is worth its cost.
-    async fn move_leader(&mut self, endpoint: &str) -> Result<(), DefragError> {
+    async fn move_leader(&mut self, endpoint: &str) -> Result<(), OnlineDefragError> {
         let status = self.client.at(endpoint).status().await?;
         if !is_leader(&status) {
             return Ok(());
@@ -190,24 +198,24 @@ impl Run<'_> {
             let DefragOptions { metrics_urls, dry_run, .. } = self.options;
             let report = |step: LeaderMove<'_>| {
                 (self.report)(match step {
-                    LeaderMove::NotChecked(unchecked) => Event::NotChecked(unchecked),
-                    LeaderMove::Moved { to } => Event::LeaderMoved { endpoint, to },
-                    LeaderMove::Stays { reason } => Event::StaysLeader { endpoint, reason },
+                    LeaderMove::NotChecked(unchecked) => DefragEvent::NotChecked(unchecked),
+                    LeaderMove::Moved { to } => DefragEvent::LeaderMoved { endpoint, to },
+                    LeaderMove::Stays { reason } => DefragEvent::StaysLeader { endpoint, reason },
                 })
             };
             step_down(self.client, endpoint, &self.done, metrics_urls, dry_run, report).await?;
             return Ok(());
         };
-        Ok((self.report)(Event::StaysLeader { endpoint, reason })?)
+        Ok((self.report)(DefragEvent::StaysLeader { endpoint, reason })?)
     }
 
     async fn is_selected(
         &self,
-        probe: &Probe,
+        probe: &MemberProbe,
         status: &StatusResponse,
-    ) -> Result<bool, DefragError> {
+    ) -> Result<bool, OnlineDefragError> {
         let Some(condition) = self.options.condition else { return Ok(true) };
-        let unknown = || DefragError::UnknownQuota { endpoint: probe.name.clone() };
+        let unknown = || OnlineDefragError::UnknownQuota { endpoint: probe.name.clone() };
         let quota = if condition.needs_quota() {
             Some(quota(probe, status).await.map_err(|_| unknown())?)
         } else {
@@ -220,8 +228,8 @@ impl Run<'_> {
     ///
     /// A physical compaction waits only for the member that receives it, so each member gets the
     /// request. etcd rejects a repeat, but only after that member has finished compacting.
-    async fn compact(&mut self, endpoint: &str) -> Result<(), DefragError> {
-        let failed = |source| DefragError::Compact { endpoint: endpoint.to_owned(), source };
+    async fn compact(&mut self, endpoint: &str) -> Result<(), OnlineDefragError> {
+        let failed = |source| OnlineDefragError::Compact { endpoint: endpoint.to_owned(), source };
         let member = self.client.at(endpoint);
         let is_first = self.revision.is_none();
         if is_first {
@@ -237,7 +245,7 @@ impl Run<'_> {
             }
         }
         if is_first {
-            (self.report)(Event::Compacted { revision })?;
+            (self.report)(DefragEvent::Compacted { revision })?;
         }
         Ok(())
     }

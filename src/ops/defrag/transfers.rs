@@ -7,8 +7,8 @@ use std::time::Duration;
 use futures_util::future::join_all;
 use tokio::time::{Instant, sleep};
 
-use super::report::{DefragError, Event, Report};
-use crate::ops::survey::{Gap, Probe, Source, Transfer, Unchecked};
+use super::report::{DefragCallback, DefragEvent, OnlineDefragError};
+use crate::ops::survey::{EvidenceGap, EvidenceSource, MemberProbe, Transfer, Unchecked};
 
 const POLL_INTERVAL: Duration = Duration::from_secs(1);
 
@@ -23,14 +23,14 @@ impl TransferGuard {
     /// cannot.
     pub(super) async fn wait(
         &mut self,
-        member: &Probe,
-        later: &[Probe],
+        member: &MemberProbe,
+        later: &[MemberProbe],
         timeout: Duration,
-        report: Report<'_>,
-    ) -> Result<(), DefragError> {
+        report: DefragCallback<'_>,
+    ) -> Result<(), OnlineDefragError> {
         let gap = match find_transfer(member).await {
             Ok(Some(transfer)) => {
-                report(Event::AwaitsTransfer { endpoint: &member.name, transfer })?;
+                report(DefragEvent::AwaitsTransfer { endpoint: &member.name, transfer })?;
                 wait_for_end(member, transfer, timeout).await?;
                 check_address(member).await.err()
             }
@@ -45,10 +45,10 @@ impl TransferGuard {
 
     async fn warn(
         &mut self,
-        gap: Gap,
-        later: &[Probe],
-        report: Report<'_>,
-    ) -> Result<(), DefragError> {
+        gap: EvidenceGap,
+        later: &[MemberProbe],
+        report: DefragCallback<'_>,
+    ) -> Result<(), OnlineDefragError> {
         if self.unchecked.contains(&gap.member) {
             return Ok(());
         }
@@ -59,15 +59,15 @@ impl TransferGuard {
         let mut unchecked = Unchecked::default();
         unchecked
             .add("whether a backup is running, which would block its member until it ends", gaps);
-        Ok(report(Event::NotChecked(&unchecked))?)
+        Ok(report(DefragEvent::NotChecked(&unchecked))?)
     }
 }
 
 async fn wait_for_end(
-    member: &Probe,
+    member: &MemberProbe,
     mut transfer: Transfer,
     timeout: Duration,
-) -> Result<(), DefragError> {
+) -> Result<(), OnlineDefragError> {
     let started = Instant::now();
     while started.elapsed() < timeout {
         sleep(POLL_INTERVAL).await;
@@ -78,15 +78,15 @@ async fn wait_for_end(
             Err(_) => {}
         }
     }
-    Err(DefragError::StillSending { endpoint: member.name.clone(), transfer })
+    Err(OnlineDefragError::StillSending { endpoint: member.name.clone(), transfer })
 }
 
-async fn find_transfer(member: &Probe) -> Result<Option<Transfer>, Gap> {
+async fn find_transfer(member: &MemberProbe) -> Result<Option<Transfer>, EvidenceGap> {
     let metrics = member.metrics().await.required()?;
-    metrics.transfer().map_err(|why| member.gap(Source::Metrics, why))
+    metrics.transfer().map_err(|why| member.gap(EvidenceSource::Metrics, why))
 }
 
 /// A balancer could pass the defragmentation to a member that was not checked.
-async fn check_address(member: &Probe) -> Result<(), Gap> {
+async fn check_address(member: &MemberProbe) -> Result<(), EvidenceGap> {
     member.exclusive_status().await.required().map(drop)
 }

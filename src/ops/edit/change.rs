@@ -2,14 +2,14 @@
 
 use bytes::Bytes;
 
-use super::{Risk, Unreadable};
+use super::{EditRisk, UnreadableValue};
 use crate::pb::etcdserverpb::compare::CompareResult::Equal;
 use crate::pb::etcdserverpb::{Compare, DeleteRangeRequest, PutRequest, RequestOp, TxnRequest};
 use crate::pb::mvccpb::KeyValue;
 
 /// What happens to a key, or why it is skipped.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, prost::Enumeration)]
-pub(crate) enum Action {
+pub(crate) enum EditAction {
     /// The key already has the wanted state. A move still deletes its source.
     Keep = 0,
     Create = 1,
@@ -35,8 +35,8 @@ pub(crate) enum Action {
 
 /// A conditional change of one key. It is a protobuf message so that plans can be stored in a file.
 #[derive(Clone, PartialEq, prost::Message)]
-pub(crate) struct Change {
-    #[prost(enumeration = "Action", tag = "1")]
+pub(crate) struct KeyEdit {
+    #[prost(enumeration = "EditAction", tag = "1")]
     pub(crate) action: i32,
     #[prost(bytes = "bytes", tag = "2")]
     pub(crate) key: Bytes,
@@ -56,7 +56,7 @@ pub(crate) struct Change {
     pub(crate) risks: Vec<i32>,
     /// The evidence for [`Risk::EncryptionKey`].
     #[prost(message, optional, tag = "8")]
-    pub(crate) unreadable: Option<Unreadable>,
+    pub(crate) unreadable: Option<UnreadableValue>,
     /// The value that is replaced. It is set only for a dry run that shows values.
     #[prost(bytes = "bytes", tag = "9")]
     pub(crate) previous: Bytes,
@@ -74,13 +74,13 @@ pub(crate) struct Change {
     pub(crate) replaces_object: bool,
 }
 
-impl Change {
+impl KeyEdit {
     /// Builds a put that applies only while the key is still in the state `current`.
     pub(crate) fn put(key: Bytes, value: Bytes, lease: i64, current: Option<&KeyValue>) -> Self {
         let action = match current {
-            None => Action::Create,
-            Some(current) if current.value == value && current.lease == lease => Action::Keep,
-            Some(_) => Action::Overwrite,
+            None => EditAction::Create,
+            Some(current) if current.value == value && current.lease == lease => EditAction::Keep,
+            Some(_) => EditAction::Overwrite,
         };
         let revision = current.map_or(0, |current| current.mod_revision);
         Self { action: action.into(), key, revision, value, lease, ..Self::default() }
@@ -89,27 +89,31 @@ impl Change {
     pub(super) fn delete(current: &KeyValue) -> Self {
         let key = current.key.clone();
         let revision = current.mod_revision;
-        Self { action: Action::Delete.into(), key, revision, ..Self::default() }
+        Self { action: EditAction::Delete.into(), key, revision, ..Self::default() }
     }
 
     pub(crate) fn writes(&self) -> bool {
         match self.action() {
-            Action::Create | Action::Overwrite | Action::Delete => true,
-            Action::Keep => self.source.is_some(),
-            Action::Exists
-            | Action::Modified
-            | Action::Expired
-            | Action::TooLarge
-            | Action::Protected
-            | Action::Leased
-            | Action::LastCopy
-            | Action::MaybeDeleted => false,
+            EditAction::Create | EditAction::Overwrite | EditAction::Delete => true,
+            EditAction::Keep => self.source.is_some(),
+            EditAction::Exists
+            | EditAction::Modified
+            | EditAction::Expired
+            | EditAction::TooLarge
+            | EditAction::Protected
+            | EditAction::Leased
+            | EditAction::LastCopy
+            | EditAction::MaybeDeleted => false,
         }
     }
 
     /// Returns the reason for skipping the change if its prerequisite was not written.
-    pub(super) fn without_prerequisite(&self) -> Action {
-        if self.action() == Action::Delete { Action::LastCopy } else { Action::Modified }
+    pub(super) fn without_prerequisite(&self) -> EditAction {
+        if self.action() == EditAction::Delete {
+            EditAction::LastCopy
+        } else {
+            EditAction::Modified
+        }
     }
 
     /// Returns the keys that the change depends on, with their expected mod revisions.
@@ -122,8 +126,8 @@ impl Change {
     /// that `guards` returns, in the same order.
     pub(super) fn is_done(&self, current: &[Option<KeyValue>]) -> bool {
         match current {
-            [None] => self.action() == Action::Delete,
-            [Some(pair)] | [Some(pair), None] if self.action() != Action::Delete => {
+            [None] => self.action() == EditAction::Delete,
+            [Some(pair)] | [Some(pair), None] if self.action() != EditAction::Delete => {
                 pair.value == self.value && pair.lease == self.lease
             }
             _ => false,
@@ -147,8 +151,8 @@ impl Change {
         );
         let delete = |key: &Bytes| RequestOp::from(DeleteRangeRequest::new(key));
         let write = match self.action() {
-            Action::Create | Action::Overwrite => Some(self.to_put().into()),
-            Action::Delete => Some(delete(&self.key)),
+            EditAction::Create | EditAction::Overwrite => Some(self.to_put().into()),
+            EditAction::Delete => Some(delete(&self.key)),
             _ => None,
         };
         let requests = write.into_iter().chain(self.source.iter().map(|from| delete(&from.key)));

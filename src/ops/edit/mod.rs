@@ -1,8 +1,9 @@
 //! Changes many keys without overwriting what other clients write.
 //!
-//! The `planners` of `cp`, `mv`, `revert` and `import` read the cluster and produce a [`Plan`].
-//! Every [`Change`] enters the plan through a [`Review`], which finds its [`Risk`]s. A change
-//! records the mod revisions of its keys. The [`Writer`] applies it only if those revisions are
+//! The `planners` of `cp`, `mv`, `revert` and `import` read the cluster and produce an
+//! [`EditPlan`].
+//! Every [`KeyEdit`] enters the plan through a [`Review`], which finds its [`EditRisk`]s. A change
+//! records the mod revisions of its keys. The [`EditWriter`] applies it only if those revisions are
 //! still current, so the review holds for the values that are replaced.
 //!
 //! The plan is finished before the first write. A retry never compares with a newer revision. Only
@@ -19,15 +20,15 @@ mod review;
 mod summary;
 mod write;
 
-pub(crate) use change::{Action, Change};
+pub(crate) use change::{EditAction, KeyEdit};
 pub(crate) use error::EditError;
-pub(crate) use plan::Plan;
+pub(crate) use plan::EditPlan;
 pub(crate) use planners::{
-    CopyOptions, Coverage, Import, Lineage, Mismatch, Prune, Revert, Undo, Undone, common_prefix,
-    find_mismatch, plan_copy, plan_revert, read_at,
+    BackupMismatch, CopyOptions, Import, KeyLineage, PlanCoverage, Prune, Revert, Undo, Undone,
+    common_prefix, find_mismatch, plan_copy, plan_revert, read_at,
 };
 pub(crate) use review::{
-    Cutoff, Exposure, Goal, Review, ReviewOptions, Risk, Traces, Unreadable, VolumesAtRisk,
+    Cutoff, EditRisk, Exposure, Goal, Review, ReviewOptions, Traces, UnreadableValue, VolumesAtRisk,
 };
-pub(crate) use summary::Summary;
-pub(crate) use write::{Applier, Revisions, Writer, Written};
+pub(crate) use summary::EditSummary;
+pub(crate) use write::{EditWriter, PlanApplier, RevisionSet, WrittenRevisions};

@@ -10,14 +10,14 @@ use std::io::{self, BufReader, Read, Seek, Write};
 use bytes::Bytes;
 use prost::Message;
 
-use super::{Action, Change, Risk, Summary, Traces, VolumesAtRisk};
-use crate::keys::kubernetes::Root;
+use super::{EditAction, EditRisk, EditSummary, KeyEdit, Traces, VolumesAtRisk};
+use crate::keys::kubernetes::KubernetesRoot;
 
 /// The size of the in-memory buffer. A larger plan moves to an unnamed temporary file.
 const MEMORY_BYTES: usize = 1 << 20;
 
 #[derive(Default)]
-pub(crate) struct Plan {
+pub(crate) struct EditPlan {
     /// The earlier changes, each with a length prefix. `tail` holds the rest in the same format.
     file: Option<File>,
     tail: Vec<u8>,
@@ -27,22 +27,22 @@ pub(crate) struct Plan {
     /// The number of changes that write.
     pub(super) writes: u64,
     /// The risks of those changes.
-    pub(crate) risks: BTreeSet<Risk>,
-    pub(crate) summary: Summary,
-    /// The keys that [`Change::prerequisite`] names in those changes.
+    pub(crate) risks: BTreeSet<EditRisk>,
+    pub(crate) summary: EditSummary,
+    /// The keys that [`KeyEdit::prerequisite`] names in those changes.
     pub(super) prerequisites: BTreeSet<Bytes>,
-    /// The writing changes with [`Change::is_rescue`].
-    pub(super) rescues: Vec<Change>,
+    /// The writing changes with [`KeyEdit::is_rescue`].
+    pub(super) rescues: Vec<KeyEdit>,
     pub(crate) volumes: VolumesAtRisk,
     pub(crate) traces: Traces,
     /// The Kubernetes roots, which the order of the writes depends on.
-    pub(super) root: Root,
+    pub(super) root: KubernetesRoot,
 }
 
-impl Plan {
-    pub(super) fn push(&mut self, change: &Change) -> io::Result<()> {
+impl EditPlan {
+    pub(super) fn push(&mut self, change: &KeyEdit) -> io::Result<()> {
         self.summary.count(change);
-        if change.action() == Action::Keep && !change.writes() {
+        if change.action() == EditAction::Keep && !change.writes() {
             self.omitted += 1;
             return Ok(());
         }
@@ -68,8 +68,8 @@ impl Plan {
     }
 
     /// Returns a plan in which `edit` has been applied to each stored change.
-    pub(super) fn rewrite(self, mut edit: impl FnMut(&mut Change)) -> io::Result<Self> {
-        let summary = Summary { unchanged: self.omitted, ..Summary::default() };
+    pub(super) fn rewrite(self, mut edit: impl FnMut(&mut KeyEdit)) -> io::Result<Self> {
+        let summary = EditSummary { unchanged: self.omitted, ..EditSummary::default() };
         let mut plan = Self { omitted: self.omitted, summary, ..Self::default() };
         for change in self.changes()? {
             let mut change = change?;
@@ -88,7 +88,7 @@ impl Plan {
     }
 
     /// Reads the changes from the start. Only one iterator may be in use at a time.
-    pub(crate) fn changes(&self) -> io::Result<impl Iterator<Item = io::Result<Change>>> {
+    pub(crate) fn changes(&self) -> io::Result<impl Iterator<Item = io::Result<KeyEdit>>> {
         let mut input: Box<dyn Read> = Box::new(&self.tail[..]);
         if let Some(mut file) = self.file.as_ref() {
             file.rewind()?;
@@ -99,7 +99,7 @@ impl Plan {
             input.read_exact(&mut length)?;
             let mut encoded = vec![0; usize::from_le_bytes(length)];
             input.read_exact(&mut encoded)?;
-            Ok(Change::decode(Bytes::from(encoded))?)
+            Ok(KeyEdit::decode(Bytes::from(encoded))?)
         }))
     }
 }

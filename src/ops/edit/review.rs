@@ -17,17 +17,17 @@ use tokio::runtime::Runtime;
 
 pub(crate) use cutoff::Cutoff;
 pub(crate) use earlier_runs::{Goal, Traces};
-pub(crate) use encryption::Unreadable;
-pub(crate) use risk::Risk;
+pub(crate) use encryption::UnreadableValue;
+pub(crate) use risk::EditRisk;
 pub(crate) use volumes::{Exposure, VolumesAtRisk};
 
 use self::locks::{is_lock, mark_permanent_lock, prefix_of};
 use self::object_review::ObjectReview;
 use self::orphans::Ownership;
-use self::survey::Survey;
-use super::{Action, Change, EditError, Plan};
+use self::survey::EditSurvey;
+use super::{EditAction, EditError, EditPlan, KeyEdit};
 use crate::client::{Client, Error};
-use crate::keys::kubernetes::{Decoder, Location, Root};
+use crate::keys::kubernetes::{KubernetesRoot, ObjectDecoder, ObjectLocation};
 use crate::pb::mvccpb::KeyValue;
 
 #[derive(Debug, Clone, Copy)]
@@ -41,18 +41,18 @@ pub(crate) struct ReviewOptions<'a> {
     /// Stores the replaced values in the plan.
     pub(crate) keep_previous: bool,
     pub(crate) cutoff: Option<&'a Cutoff>,
-    pub(crate) root: &'a Root,
-    pub(crate) decoder: &'a Decoder,
+    pub(crate) root: &'a KubernetesRoot,
+    pub(crate) decoder: &'a ObjectDecoder,
 }
 
 /// Adds changes to a plan, and skips those that are unsafe. Its methods block.
 pub(crate) struct Review<'a> {
     options: ReviewOptions<'a>,
-    pub(super) survey: Survey<'a>,
+    pub(super) survey: EditSurvey<'a>,
     objects: ObjectReview<'a>,
     exposure: Exposure,
     traces: Traces,
-    plan: Plan,
+    plan: EditPlan,
 }
 
 impl<'a> Review<'a> {
@@ -63,11 +63,11 @@ impl<'a> Review<'a> {
     ) -> Self {
         Self {
             options,
-            survey: Survey::new(client, runtime, options.decoder),
+            survey: EditSurvey::new(client, runtime, options.decoder),
             objects: ObjectReview::new(options.root, options.decoder),
             exposure: Exposure::default(),
             traces: Traces::default(),
-            plan: Plan::default(),
+            plan: EditPlan::default(),
         }
     }
 
@@ -93,7 +93,7 @@ impl<'a> Review<'a> {
     /// its original lease. Its `create_revision` must be 0 unless it is a state of the same key.
     pub(super) fn add(
         &mut self,
-        mut change: Change,
+        mut change: KeyEdit,
         current: Option<&KeyValue>,
         wanted: Option<&KeyValue>,
     ) -> Result<(), EditError> {
@@ -106,10 +106,10 @@ impl<'a> Review<'a> {
             change.set_action(reason);
         }
         let has_lease = [current, wanted].into_iter().flatten().any(|pair| pair.lease != 0);
-        let is_unchanged = change.action() == Action::Keep && !change.writes();
+        let is_unchanged = change.action() == EditAction::Keep && !change.writes();
         let is_spared = wanted.is_none() && current.is_some_and(|pair| self.spares(pair));
         if is_spared || (self.options.skip_leased && has_lease && !is_unchanged) {
-            change.set_action(Action::Leased);
+            change.set_action(EditAction::Leased);
         }
         if self.options.keep_previous {
             change.previous = current.map(|pair| pair.value.clone()).unwrap_or_default();
@@ -134,7 +134,7 @@ impl<'a> Review<'a> {
 
     /// Every Kubernetes Event has a lease, and no client depends on it.
     fn is_event(&self, key: &[u8]) -> bool {
-        Location::of(self.options.root, key).is_some_and(|it| it.is_event())
+        ObjectLocation::of(self.options.root, key).is_some_and(|it| it.is_event())
     }
 
     /// Notes a key among the destinations of `cp`, which an earlier run may have written.
@@ -145,7 +145,7 @@ impl<'a> Review<'a> {
     }
 
     /// Applies the rules that need the whole plan, and returns the plan.
-    pub(super) fn finish(mut self) -> Result<Plan, EditError> {
+    pub(super) fn finish(mut self) -> Result<EditPlan, EditError> {
         let Ownership { orphans, unchecked, restored_owners } =
             self.objects.ownership(&mut self.survey)?;
         if !orphans.is_empty() || !unchecked.is_empty() || !restored_owners.is_empty() {
@@ -157,17 +157,17 @@ impl<'a> Review<'a> {
                 let risk = if !change.writes() {
                     None
                 } else if orphans.contains(&change.key) {
-                    Some(Risk::Collection)
+                    Some(EditRisk::Collection)
                 } else if orphans.contains(&change.prerequisite) {
-                    Some(Risk::Release)
+                    Some(EditRisk::Release)
                 } else if unchecked.contains(&change.key) {
-                    Some(Risk::UncheckedOwner)
+                    Some(EditRisk::UncheckedOwner)
                 } else {
                     None
                 };
                 if let Some(risk) = risk {
                     if risk.is_blocking() && !self.options.allow_unsafe {
-                        change.set_action(Action::Protected);
+                        change.set_action(EditAction::Protected);
                         change.risks.clear();
                         planned.remove(&change.key);
                     }
@@ -187,7 +187,7 @@ impl<'a> Review<'a> {
 
     fn assess(
         &mut self,
-        change: &mut Change,
+        change: &mut KeyEdit,
         current: Option<&KeyValue>,
         wanted: Option<&KeyValue>,
     ) -> Result<(), EditError> {
@@ -196,7 +196,7 @@ impl<'a> Review<'a> {
             source.map(|(source, pair)| KeyValue { key: source.key.clone(), ..pair.clone() });
         // A move to a destination that already matches only deletes the source.
         let (replaced, written) =
-            if change.action() == Action::Keep { (None, None) } else { (current, wanted) };
+            if change.action() == EditAction::Keep { (None, None) } else { (current, wanted) };
         let mut risks: Vec<_> = change.risks().collect();
         let is_leased = [replaced, source.as_ref()].into_iter().flatten().any(|it| it.lease != 0)
             || (change.lease != 0 && self.survey.has_lease(change.lease)?);
@@ -208,12 +208,12 @@ impl<'a> Review<'a> {
             && change.lease != 0
             && !self.survey.is_lock_held(prefix_of(&change.key))?;
         if has_lock && !is_idle_lock {
-            risks.push(Risk::Lock);
+            risks.push(EditRisk::Lock);
         }
         let is_new_copy =
-            risks.contains(&Risk::SharedLease) && replaced.is_none_or(|it| it.lease == 0);
+            risks.contains(&EditRisk::SharedLease) && replaced.is_none_or(|it| it.lease == 0);
         if is_leased && !is_new_copy && !has_lock && !self.is_event(&change.key) {
-            risks.push(Risk::LiveLease);
+            risks.push(EditRisk::LiveLease);
         }
         if let Some(source) = &source {
             let found = self.objects.assess(&mut self.survey, Some(source), None)?;
@@ -225,10 +225,10 @@ impl<'a> Review<'a> {
         risks.sort();
         risks.dedup();
         if risks.first().is_some_and(|risk| risk.is_blocking()) && !self.options.allow_unsafe {
-            change.set_action(Action::Protected);
+            change.set_action(EditAction::Protected);
             risks.truncate(1);
         } else if is_idle_lock {
-            risks.push(Risk::Lock);
+            risks.push(EditRisk::Lock);
             risks.sort();
         }
         change.risks = risks.into_iter().map(Into::into).collect();
@@ -247,7 +247,7 @@ impl<'a> Review<'a> {
 }
 
 /// Records the objects that a change deletes or replaces.
-fn expose(exposure: &mut Exposure, root: &Root, change: &Change) {
+fn expose(exposure: &mut Exposure, root: &KubernetesRoot, change: &KeyEdit) {
     if change.replaces_object && change.writes() {
         let existing = change.guards().filter(|(_, revision)| *revision != 0);
         existing.for_each(|(key, _)| exposure.add(root, key));

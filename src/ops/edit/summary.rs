@@ -3,13 +3,13 @@
 use bytes::Bytes;
 use serde::Serialize;
 
-use super::{Action, Change};
+use super::{EditAction, KeyEdit};
 
 const LISTED_KEYS: usize = 10;
 
 /// What a command did, or would do in a dry run.
 #[derive(Debug, Clone, Default, Serialize)]
-pub(crate) struct Summary {
+pub(crate) struct EditSummary {
     pub(crate) created: u64,
     pub(crate) overwritten: u64,
     pub(crate) unchanged: u64,
@@ -26,31 +26,32 @@ pub(crate) struct Summary {
     pub(crate) leased: u64,
     /// The first `LISTED_KEYS` changes of each count of skipped keys, without their values.
     #[serde(skip)]
-    pub(crate) first_skipped: Vec<Change>,
+    pub(crate) first_skipped: Vec<KeyEdit>,
 }
 
-impl Summary {
-    pub(super) fn count(&mut self, change: &Change) {
+impl EditSummary {
+    pub(super) fn count(&mut self, change: &KeyEdit) {
         let counter = match change.action() {
-            Action::Keep => &mut self.unchanged,
-            Action::Create => &mut self.created,
-            Action::Overwrite => &mut self.overwritten,
-            Action::Delete => &mut self.deleted,
-            Action::Exists | Action::Modified | Action::MaybeDeleted | Action::LastCopy => {
-                &mut self.conflicts
-            }
-            Action::Expired => &mut self.expired,
-            Action::TooLarge => &mut self.too_large,
-            Action::Protected => &mut self.protected,
-            Action::Leased => &mut self.leased,
+            EditAction::Keep => &mut self.unchanged,
+            EditAction::Create => &mut self.created,
+            EditAction::Overwrite => &mut self.overwritten,
+            EditAction::Delete => &mut self.deleted,
+            EditAction::Exists
+            | EditAction::Modified
+            | EditAction::MaybeDeleted
+            | EditAction::LastCopy => &mut self.conflicts,
+            EditAction::Expired => &mut self.expired,
+            EditAction::TooLarge => &mut self.too_large,
+            EditAction::Protected => &mut self.protected,
+            EditAction::Leased => &mut self.leased,
         };
         *counter += 1;
         if change.writes() {
             if change.source.is_some() {
                 self.deleted += 1;
             }
-        } else if change.action() != Action::Keep && *counter <= LISTED_KEYS as u64 {
-            self.first_skipped.push(Change {
+        } else if change.action() != EditAction::Keep && *counter <= LISTED_KEYS as u64 {
+            self.first_skipped.push(KeyEdit {
                 value: Bytes::new(),
                 previous: Bytes::new(),
                 ..change.clone()

@@ -8,7 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use crate::client::{Client, Error};
 use crate::ops::hashing::LARGE_HASH_TIMEOUT;
-use crate::ops::survey::{Evidence, Liveness, MemberSurvey, alarmed};
+use crate::ops::survey::{Liveness, MemberEvidence, MemberSurvey, alarmed};
 
 /// Returns the IDs of the members that may be corrupt. Sends no request unless an alarm is active.
 ///
@@ -27,11 +27,11 @@ pub(crate) async fn find_suspects(
     let mut hashes = BTreeMap::new();
     for member in survey.members().iter().filter(|it| liveness[&it.id] == Liveness::Works) {
         match survey.probe(patient, member).await.hash(0).await {
-            Ok(Evidence::Found(reply)) => {
+            Ok(MemberEvidence::Found(reply)) => {
                 hashes.insert(member.id, reply.hash);
             }
             Err(Error::Deadline { .. }) => break,
-            Ok(Evidence::Missing(_)) | Err(_) => {}
+            Ok(MemberEvidence::Missing(_)) | Err(_) => {}
         }
     }
     let outvoted = find_outvoted(&hashes);

@@ -8,7 +8,7 @@ use crate::pb::etcdserverpb::downgrade_request::DowngradeAction;
 use crate::pb::etcdserverpb::{DowngradeRequest, StatusResponse};
 
 #[derive(Debug, Default, PartialEq, Eq)]
-pub(crate) enum Downgrade {
+pub(crate) enum DowngradeState {
     #[default]
     Off,
     /// etcd 3.5 does not tell the target.
@@ -17,7 +17,7 @@ pub(crate) enum Downgrade {
     Unknown(String),
 }
 
-impl Downgrade {
+impl DowngradeState {
     /// Reads the status replies since etcd 3.6, and asks a member of 3.5. etcd 3.4 has no downgrade.
     ///
     /// A status comes with a handle for its member if that is a voter with a quorum.

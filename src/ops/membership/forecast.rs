@@ -1,6 +1,6 @@
 //! Computes the voters, the quorum and the risks after a membership change.
 
-use super::observation::{Observation, Presence};
+use super::observation::{ClusterObservation, RaftPresence};
 use super::upgrade::Upgrade;
 use crate::base::release::patches::UPDATE_KEEPS_LEARNER;
 use crate::client::members::display_name;
@@ -10,7 +10,7 @@ use crate::pb::etcdserverpb::Member;
 
 /// A membership change that has not been sent.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Proposal<'a> {
+pub(crate) enum ProposedChange<'a> {
     /// The new member's peer URLs.
     AddVoter(&'a [String]),
     AddLearner(&'a [String]),
@@ -22,7 +22,7 @@ pub(crate) enum Proposal<'a> {
 
 /// A reason not to make a change. A string is the name of the member to remove or update.
 #[derive(Debug, PartialEq, Eq)]
-pub(crate) enum Risk {
+pub(crate) enum MembershipRisk {
     NoLeader,
     LosesQuorum,
     /// The change removes the leader, and these broken links keep the others from electing one.
@@ -51,7 +51,7 @@ pub(crate) enum Risk {
 pub(crate) struct Voter {
     /// `None` for the member that the change adds.
     pub(crate) member: Option<Member>,
-    pub(crate) presence: Presence,
+    pub(crate) presence: RaftPresence,
     pub(crate) readiness: Readiness,
 }
 
@@ -61,7 +61,7 @@ pub(crate) struct Forecast {
     pub(crate) voters: Vec<Voter>,
     /// The change adds or removes a voter. No other change can cause the loss of the quorum.
     pub(crate) changes_voters: bool,
-    pub(crate) risks: Vec<Risk>,
+    pub(crate) risks: Vec<MembershipRisk>,
     /// The names of the listed voters that report themselves as learners.
     pub(crate) mislisted: Vec<String>,
     /// The upgrade that the change finishes. That is no risk, because a repair can require it.
@@ -78,8 +78,8 @@ pub(crate) struct UnknownMember(u64);
 
 impl Forecast {
     pub(crate) fn new(
-        cluster: &Observation,
-        proposal: Proposal<'_>,
+        cluster: &ClusterObservation,
+        proposal: ProposedChange<'_>,
     ) -> Result<Self, UnknownMember> {
         let listed = || cluster.members.iter().map(|(member, _)| member);
         let mislisted = listed().filter(|it| cluster.roles.mislisted.contains(&it.id));
@@ -94,40 +94,40 @@ impl Forecast {
             unchecked: Unchecked::default(),
         };
         if !cluster.has_leader {
-            forecast.risks.push(Risk::NoLeader);
+            forecast.risks.push(MembershipRisk::NoLeader);
             return Ok(forecast);
         }
         if let Some(owner) = listed().find(|member| proposal.takes_url_of(member)) {
-            forecast.risks.push(Risk::DuplicateUrl {
+            forecast.risks.push(MembershipRisk::DuplicateUrl {
                 owner: display_name(owner),
                 has_started: !owner.name.is_empty(),
             });
         }
-        let adds = matches!(proposal, Proposal::AddVoter(_) | Proposal::AddLearner(_));
+        let adds = matches!(proposal, ProposedChange::AddVoter(_) | ProposedChange::AddLearner(_));
         if adds && cluster.downgrade.is_in_progress() {
-            forecast.risks.push(Risk::Downgrading);
+            forecast.risks.push(MembershipRisk::Downgrading);
         }
         // A read proves that enough of the present voters run, but not that they have caught up.
         let may_wait_for_voter = !cluster.has_committed && !forecast.lagging().is_empty();
         if forecast.changes_voters || may_wait_for_voter {
             forecast.check_quorum(cluster, proposal);
         }
-        if let Proposal::Remove(id) = proposal {
+        if let ProposedChange::Remove(id) = proposal {
             forecast.check_links(cluster, id);
             if let Some(names) = cluster.needed_suspects(id, forecast.quorum()) {
-                forecast.risks.push(Risk::Corrupt(names));
+                forecast.risks.push(MembershipRisk::Corrupt(names));
             }
         }
         if let Some(learner) =
-            listed().find(|it| it.is_learner && proposal == Proposal::Promote(it.id))
+            listed().find(|it| it.is_learner && proposal == ProposedChange::Promote(it.id))
         {
             forecast.check_promotion(cluster, learner);
         }
-        if let Proposal::Remove(id) | Proposal::Update(id, _) = proposal {
+        if let ProposedChange::Remove(id) | ProposedChange::Update(id, _) = proposal {
             let target = cluster.members.iter().find(|(member, _)| member.id == id);
             forecast.check_target(cluster, target.ok_or(UnknownMember(id))?, proposal);
         }
-        if let Proposal::Remove(id) = proposal {
+        if let ProposedChange::Remove(id) = proposal {
             match Upgrade::after_removal(cluster, id) {
                 Ok(upgrade) => forecast.upgrade = upgrade,
                 Err(gaps) => {
@@ -153,9 +153,11 @@ impl Forecast {
 
     /// Returns whether the quorum lacks only voters that run, and have not caught up.
     pub(crate) fn needs_catch_up(&self) -> bool {
-        let runs = |it: &&Voter| it.presence == Presence::Connected || it.readiness.lag().is_some();
+        let runs =
+            |it: &&Voter| it.presence == RaftPresence::Connected || it.readiness.lag().is_some();
         let running = self.voters.iter().filter(runs).count();
-        let is_in_question = self.risks.contains(&Risk::LosesQuorum) || self.doubt.is_some();
+        let is_in_question =
+            self.risks.contains(&MembershipRisk::LosesQuorum) || self.doubt.is_some();
         is_in_question && self.count(Readiness::Ready) < self.quorum() && running >= self.quorum()
     }
 
@@ -163,17 +165,18 @@ impl Forecast {
         self.voters.iter().filter(|voter| voter.readiness == readiness).count()
     }
 
-    fn check_quorum(&mut self, cluster: &Observation, proposal: Proposal<'_>) {
+    fn check_quorum(&mut self, cluster: &ClusterObservation, proposal: ProposedChange<'_>) {
         if self.most_ready() < self.quorum() {
             // A voter that serves no client can still store entries. A commit without the removed
             // member proves that enough of them do.
-            let is_absent = |(member, presence): &(Member, Presence)| {
-                proposal == Proposal::Remove(member.id) && *presence == Presence::Disconnected
+            let is_absent = |(member, presence): &(Member, RaftPresence)| {
+                proposal == ProposedChange::Remove(member.id)
+                    && *presence == RaftPresence::Disconnected
             };
             let may_store = self.most_ready() + self.count(Readiness::Lagging(Lag::Stalled));
             let is_proven = cluster.has_committed && cluster.members.iter().any(is_absent);
             if !is_proven || may_store < self.quorum() {
-                self.risks.push(Risk::LosesQuorum);
+                self.risks.push(MembershipRisk::LosesQuorum);
             }
         } else if self.count(Readiness::Ready) < self.quorum() {
             self.doubt = Some(cluster.doubt_about_voters().to_owned());
@@ -184,30 +187,31 @@ impl Forecast {
         }
     }
 
-    fn check_links(&mut self, cluster: &Observation, removed: u64) {
+    fn check_links(&mut self, cluster: &ClusterObservation, removed: u64) {
         let quorum = self.quorum();
-        self.risks.extend(cluster.broken_links_for(removed, quorum).map(Risk::BrokenLinks));
+        self.risks
+            .extend(cluster.broken_links_for(removed, quorum).map(MembershipRisk::BrokenLinks));
         cluster.note_unknown_links(removed, quorum, &mut self.unchecked);
     }
 
-    fn check_promotion(&mut self, cluster: &Observation, learner: &Member) {
+    fn check_promotion(&mut self, cluster: &ClusterObservation, learner: &Member) {
         let has_failed = matches!(
             cluster.readiness(learner.id),
             Readiness::Disconnected | Readiness::Lagging(_)
         );
         // etcd itself rejects the promotion of a learner that has never started.
         if has_failed && !learner.name.is_empty() {
-            self.risks.push(Risk::FailedLearner(display_name(learner)));
+            self.risks.push(MembershipRisk::FailedLearner(display_name(learner)));
         }
         if cluster.suspects.contains(&learner.id) {
-            self.risks.push(Risk::Corrupt(display_name(learner)));
+            self.risks.push(MembershipRisk::Corrupt(display_name(learner)));
         }
     }
 
-    fn check_learner_update(&mut self, cluster: &Observation, learner: &Member) {
+    fn check_learner_update(&mut self, cluster: &ClusterObservation, learner: &Member) {
         let name = display_name(learner);
         if cluster.versions.values().any(|it| UPDATE_KEEPS_LEARNER.nearest_after(it).is_some()) {
-            return self.risks.push(Risk::BreaksLearner(name));
+            return self.risks.push(MembershipRisk::BreaksLearner(name));
         }
         // A member without a name has never started.
         let started = cluster.members.iter().map(|(it, _)| it).filter(|it| !it.name.is_empty());
@@ -221,28 +225,29 @@ impl Forecast {
 
     fn check_target(
         &mut self,
-        cluster: &Observation,
-        (target, presence): &(Member, Presence),
-        proposal: Proposal<'_>,
+        cluster: &ClusterObservation,
+        (target, presence): &(Member, RaftPresence),
+        proposal: ProposedChange<'_>,
     ) {
         let mut keeps_urls = false;
-        if let Proposal::Update(_, urls) = proposal {
+        if let ProposedChange::Update(_, urls) = proposal {
             keeps_urls = target.peer_ur_ls.iter().all(|url| urls.contains(url));
             if target.is_learner {
                 self.check_learner_update(cluster, target);
             }
         }
         let has_peer = cluster.members.iter().any(|(member, presence)| {
-            member.id != target.id && matches!(presence, Presence::Connected | Presence::Unknown)
+            member.id != target.id
+                && matches!(presence, RaftPresence::Connected | RaftPresence::Unknown)
         });
         match presence {
-            Presence::Zombie => self.risks.push(Risk::Zombie(display_name(target))),
-            Presence::Connected if keeps_urls || !has_peer => {}
-            Presence::Connected => self.risks.push(Risk::StillConnected {
+            RaftPresence::Zombie => self.risks.push(MembershipRisk::Zombie(display_name(target))),
+            RaftPresence::Connected if keeps_urls || !has_peer => {}
+            RaftPresence::Connected => self.risks.push(MembershipRisk::StillConnected {
                 name: display_name(target),
                 can_stop: cluster.can_stop(target.id),
             }),
-            Presence::Disconnected | Presence::Unknown => {
+            RaftPresence::Disconnected | RaftPresence::Unknown => {
                 self.doubt = cluster.obstacle.clone().or(self.doubt.take());
                 // Only etcd 3.6 and later list zombies.
                 let may_be_zombie =
@@ -258,7 +263,7 @@ impl Forecast {
     }
 }
 
-impl Proposal<'_> {
+impl ProposedChange<'_> {
     /// Like etcd, this compares the text of the URLs.
     fn takes_url_of(self, member: &Member) -> bool {
         match self {
@@ -271,12 +276,13 @@ impl Proposal<'_> {
     }
 }
 
-fn voters_after(cluster: &Observation, proposal: Proposal<'_>) -> Vec<Voter> {
-    let staying = cluster.voters().filter(|(member, _)| proposal != Proposal::Remove(member.id));
+fn voters_after(cluster: &ClusterObservation, proposal: ProposedChange<'_>) -> Vec<Voter> {
+    let staying =
+        cluster.voters().filter(|(member, _)| proposal != ProposedChange::Remove(member.id));
     let promoted = cluster
         .members
         .iter()
-        .filter(|(member, _)| member.is_learner && proposal == Proposal::Promote(member.id));
+        .filter(|(member, _)| member.is_learner && proposal == ProposedChange::Promote(member.id));
     let mut voters = Vec::new();
     for (member, presence) in staying.chain(promoted) {
         voters.push(Voter {
@@ -285,10 +291,10 @@ fn voters_after(cluster: &Observation, proposal: Proposal<'_>) -> Vec<Voter> {
             readiness: cluster.readiness(member.id),
         });
     }
-    if matches!(proposal, Proposal::AddVoter(_)) {
+    if matches!(proposal, ProposedChange::AddVoter(_)) {
         voters.push(Voter {
             member: None,
-            presence: Presence::Disconnected,
+            presence: RaftPresence::Disconnected,
             readiness: Readiness::Disconnected,
         });
     }

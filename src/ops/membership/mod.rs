@@ -1,7 +1,7 @@
 //! Predicts the effect of a membership change on a live cluster.
 //!
 //! [`observe()`] finds out which members take part in raft. [`Forecast::new`] applies a
-//! [`Proposal`] to that, and does no I/O.
+//! [`ProposedChange`] to that, and does no I/O.
 
 mod corruption;
 mod downgrade;
@@ -12,9 +12,9 @@ mod stray_learner;
 mod upgrade;
 
 pub(crate) use corruption::find_suspects;
-pub(crate) use downgrade::Downgrade;
-pub(crate) use forecast::{Forecast, Proposal, Risk};
-pub(crate) use observation::{Observation, Presence};
+pub(crate) use downgrade::DowngradeState;
+pub(crate) use forecast::{Forecast, MembershipRisk, ProposedChange};
+pub(crate) use observation::{ClusterObservation, RaftPresence};
 pub(crate) use observe::observe;
 pub(crate) use stray_learner::await_learner;
 pub(crate) use upgrade::{Upgrade, storage_version};

@@ -2,18 +2,19 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::Downgrade;
+use super::DowngradeState;
 use crate::base::release::Version;
 use crate::client::members::display_name;
 use crate::format::schema::quorum;
 use crate::ops::survey::{
-    Election, Gap, Lag, Links, Readiness, Roles, Source, Unchecked, describe_broken_links,
+    ElectionForecast, EvidenceGap, EvidenceSource, Lag, PeerLinks, RaftRoles, Readiness, Unchecked,
+    describe_broken_links,
 };
 use crate::pb::etcdserverpb::Member;
 
 /// Whether a member takes part in raft.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Presence {
+pub(crate) enum RaftPresence {
     Connected,
     Disconnected,
     /// The member is listed, but the leader's raft status lacks it.
@@ -22,8 +23,8 @@ pub(crate) enum Presence {
 }
 
 #[derive(Debug, Default)]
-pub(crate) struct Observation {
-    pub(super) members: Vec<(Member, Presence)>,
+pub(crate) struct ClusterObservation {
+    pub(super) members: Vec<(Member, RaftPresence)>,
     /// By member ID. Without an entry, nothing is known.
     pub(super) readiness: BTreeMap<u64, Readiness>,
     /// A probe was committed, so a quorum of the voters stores entries.
@@ -34,23 +35,23 @@ pub(crate) struct Observation {
     pub(super) obstacle: Option<String>,
     /// Any member that is not connected may be a zombie.
     pub(super) may_have_zombies: bool,
-    pub(super) roles: Roles,
+    pub(super) roles: RaftRoles,
     /// The releases of the members that answered, by ID.
     pub(super) versions: BTreeMap<u64, Version>,
     pub(super) cluster_version: Option<Version>,
-    pub(super) downgrade: Downgrade,
+    pub(super) downgrade: DowngradeState,
     /// The members that a CORRUPT alarm puts in doubt.
     pub(super) suspects: BTreeSet<u64>,
-    pub(super) links: Links,
+    pub(super) links: PeerLinks,
     /// Why a member has reported no status, by ID.
-    pub(super) status_gaps: BTreeMap<u64, Gap>,
-    pub(super) metrics_gaps: BTreeMap<u64, Gap>,
+    pub(super) status_gaps: BTreeMap<u64, EvidenceGap>,
+    pub(super) metrics_gaps: BTreeMap<u64, EvidenceGap>,
 }
 
-impl Observation {
+impl ClusterObservation {
     /// Describes a cluster that the caller has examined itself. `ready` has the voters that work.
-    pub(crate) fn of_voters(roles: Roles, ready: &[u64], links: Links) -> Self {
-        let voter = |id: &u64| (Member { id: *id, ..Member::default() }, Presence::Unknown);
+    pub(crate) fn of_voters(roles: RaftRoles, ready: &[u64], links: PeerLinks) -> Self {
+        let voter = |id: &u64| (Member { id: *id, ..Member::default() }, RaftPresence::Unknown);
         Self {
             members: roles.voters.iter().map(voter).collect(),
             readiness: ready.iter().map(|id| (*id, Readiness::Ready)).collect(),
@@ -64,9 +65,9 @@ impl Observation {
         self.members.iter().map(|(member, _)| member.clone()).collect()
     }
 
-    pub(super) fn voters(&self) -> impl Iterator<Item = &(Member, Presence)> {
+    pub(super) fn voters(&self) -> impl Iterator<Item = &(Member, RaftPresence)> {
         self.members.iter().filter(|(member, presence)| {
-            self.roles.voters.contains(&member.id) && *presence != Presence::Zombie
+            self.roles.voters.contains(&member.id) && *presence != RaftPresence::Zombie
         })
     }
 
@@ -76,7 +77,7 @@ impl Observation {
 
     pub(crate) fn connected_voters_except(&self, id: u64) -> usize {
         self.voters()
-            .filter(|(it, presence)| it.id != id && *presence == Presence::Connected)
+            .filter(|(it, presence)| it.id != id && *presence == RaftPresence::Connected)
             .count()
     }
 
@@ -128,7 +129,7 @@ impl Observation {
     pub(crate) fn can_lose(&self, lost: &[u64]) -> bool {
         let quorum = self.quorum();
         self.ready_ids_without(lost).len() >= quorum
-            && !matches!(self.election_without(lost, quorum), Some(Election::Impossible(_)))
+            && !matches!(self.election_without(lost, quorum), Some(ElectionForecast::Impossible(_)))
             && lost.iter().all(|id| self.needed_suspects(*id, quorum).is_none())
     }
 
@@ -161,13 +162,15 @@ impl Observation {
 
     pub(super) fn broken_links_for(&self, id: u64, quorum: usize) -> Option<String> {
         match self.election_without(&[id], quorum)? {
-            Election::Impossible(pairs) => Some(describe_broken_links(&pairs, |id| self.name(id))),
-            Election::Possible | Election::Unknown(_) => None,
+            ElectionForecast::Impossible(pairs) => {
+                Some(describe_broken_links(&pairs, |id| self.name(id)))
+            }
+            ElectionForecast::Possible | ElectionForecast::Unknown(_) => None,
         }
     }
 
     /// Returns `None` if no lost member leads, or if too few voters are ready anyway.
-    fn election_without(&self, lost: &[u64], quorum: usize) -> Option<Election> {
+    fn election_without(&self, lost: &[u64], quorum: usize) -> Option<ElectionForecast> {
         let voters = self.ready_ids_without(lost);
         let may_lead = self.roles.leader.is_none_or(|(_, leader)| lost.contains(&leader));
         if !may_lead || voters.len() < quorum {
@@ -188,7 +191,7 @@ impl Observation {
         self.ready_ids_except(id).into_iter().any(|id| self.links.has_view(id))
     }
 
-    /// Returns what a yes of [`Observation::can_stop`] assumes about the roles.
+    /// Returns what a yes of [`ClusterObservation::can_stop`] assumes about the roles.
     pub(crate) fn unchecked_for_stop(&self, id: u64) -> Unchecked {
         let mut unchecked = Unchecked::default();
         self.note_unknown_roles(&self.ready_ids_except(id), &mut unchecked);
@@ -196,7 +199,9 @@ impl Observation {
     }
 
     pub(super) fn note_unknown_links(&self, id: u64, quorum: usize, unchecked: &mut Unchecked) {
-        let Some(Election::Unknown(pairs)) = self.election_without(&[id], quorum) else { return };
+        let Some(ElectionForecast::Unknown(pairs)) = self.election_without(&[id], quorum) else {
+            return;
+        };
         let mut gaps = Vec::new();
         for [a, b] in pairs {
             let unread = [a, b].into_iter().filter(|id| !self.links.has_view(*id));
@@ -205,7 +210,7 @@ impl Observation {
             if gaps.len() == before {
                 let member = format!("{} and {}", self.name(a), self.name(b));
                 let reason = "only one of them reports their link".to_owned();
-                gaps.push(Gap { member, source: Source::Link, reason });
+                gaps.push(EvidenceGap { member, source: EvidenceSource::Link, reason });
             }
         }
         unchecked.add("whether the other voters can reach each other", gaps);
@@ -217,23 +222,27 @@ impl Observation {
         let ids = || self.roles.unverified.iter().copied().filter(|id| counted.contains(id));
         let names: Vec<_> = ids().map(|id| self.name(id)).collect();
         if !names.is_empty() {
-            unchecked.add(Roles::question(&names), ids().map(|id| self.metrics_gap(id)));
+            unchecked.add(RaftRoles::question(&names), ids().map(|id| self.metrics_gap(id)));
         }
     }
 
-    fn metrics_gap(&self, id: u64) -> Gap {
+    fn metrics_gap(&self, id: u64) -> EvidenceGap {
         let gap = self.metrics_gaps.get(&id).cloned();
-        gap.unwrap_or_else(|| self.gap(id, Source::Metrics, "the page lists no peer connections"))
+        gap.unwrap_or_else(|| {
+            self.gap(id, EvidenceSource::Metrics, "the page lists no peer connections")
+        })
     }
 
     /// Says why the release of a member is unknown.
-    pub(super) fn release_gap(&self, id: u64) -> Gap {
+    pub(super) fn release_gap(&self, id: u64) -> EvidenceGap {
         let gap = self.status_gaps.get(&id).cloned();
-        gap.unwrap_or_else(|| self.gap(id, Source::Status, "the reply has no valid version"))
+        gap.unwrap_or_else(|| {
+            self.gap(id, EvidenceSource::Status, "the reply has no valid version")
+        })
     }
 
-    fn gap(&self, id: u64, source: Source, reason: &str) -> Gap {
-        Gap { member: self.name(id), source, reason: reason.to_owned() }
+    fn gap(&self, id: u64, source: EvidenceSource, reason: &str) -> EvidenceGap {
+        EvidenceGap { member: self.name(id), source, reason: reason.to_owned() }
     }
 
     fn name(&self, id: u64) -> String {

@@ -10,17 +10,17 @@ use std::time::Duration;
 use futures_util::future::{join, join_all, join4};
 use tokio::time::{Instant, sleep};
 
-use super::Downgrade;
+use super::DowngradeState;
 use super::corruption::find_suspects;
-use super::observation::{Observation, Presence};
+use super::observation::{ClusterObservation, RaftPresence};
 use super::upgrade::fetch_cluster_version;
 use crate::base::excerpt::Url;
 use crate::base::release::Version;
 use crate::client::members::{Topology, display_name, header};
 use crate::client::{Client, Error, reconfigure};
 use crate::ops::survey::{
-    self, CATCH_UP_TIME, Links, Liveness, MemberSurvey, MemberView, Metrics, Probe, Readiness,
-    Replication, Roles, Testimony, for_probes,
+    self, CATCH_UP_TIME, Liveness, MemberMetrics, MemberProbe, MemberSurvey, MemberView, PeerLinks,
+    RaftRoles, Readiness, Replication, Testimony, for_probes,
 };
 use crate::pb::etcdserverpb::Member;
 
@@ -30,7 +30,10 @@ const SILENCE_WITHOUT_LINK: Duration = Duration::from_millis(600);
 const MAX_POLL_INTERVAL: Duration = Duration::from_millis(200);
 
 /// Examines the cluster behind `client`, and changes no key.
-pub(crate) async fn observe(client: &Client, metrics_urls: &[Url]) -> Result<Observation, Error> {
+pub(crate) async fn observe(
+    client: &Client,
+    metrics_urls: &[Url],
+) -> Result<ClusterObservation, Error> {
     let current = find_current_endpoint(client).await?;
     let topology = Topology::discover_quickly(client).await?;
     if let Some(error) = topology.list_error {
@@ -38,8 +41,8 @@ pub(crate) async fn observe(client: &Client, metrics_urls: &[Url]) -> Result<Obs
     }
     let Some(current) = current else {
         let roles = roles_by_endpoints(&topology);
-        let members = topology.members.into_iter().map(|it| (it, Presence::Unknown)).collect();
-        return Ok(Observation { members, roles, ..Observation::default() });
+        let members = topology.members.into_iter().map(|it| (it, RaftPresence::Unknown)).collect();
+        return Ok(ClusterObservation { members, roles, ..ClusterObservation::default() });
     };
     let survey = &MemberSurvey::new(topology, metrics_urls);
     let ids: Vec<_> = survey.members().iter().map(|member| member.id).collect();
@@ -63,7 +66,7 @@ pub(crate) async fn observe(client: &Client, metrics_urls: &[Url]) -> Result<Obs
     )
     .await;
     let obstacle = replication.as_ref().err().or(zombies.as_ref().err());
-    let mut cluster = Observation {
+    let mut cluster = ClusterObservation {
         has_leader: true,
         has_committed: liveness.values().any(|it| *it == Liveness::Works),
         obstacle: obstacle.map(|why| format!("cannot ask the leader: {why}")),
@@ -71,7 +74,7 @@ pub(crate) async fn observe(client: &Client, metrics_urls: &[Url]) -> Result<Obs
         cluster_version,
         suspects: find_suspects(client, survey, &liveness).await,
         downgrade: find_downgrade(client, &survey.topology, &liveness).await,
-        ..Observation::default()
+        ..ClusterObservation::default()
     };
     record_replies(&mut cluster, &survey.topology, &views);
     for member in survey.members() {
@@ -87,13 +90,13 @@ pub(crate) async fn observe(client: &Client, metrics_urls: &[Url]) -> Result<Obs
             own = Some(Liveness::Down);
         }
         let presence = if zombies.as_ref().is_ok_and(|ids| ids.contains(&member.id)) {
-            Presence::Zombie
+            RaftPresence::Zombie
         } else if own == Some(Liveness::Works) || seen.is_some_and(|seen| seen.is_connected) {
-            Presence::Connected
+            RaftPresence::Connected
         } else if own == Some(Liveness::Down) || seen.is_some() {
-            Presence::Disconnected
+            RaftPresence::Disconnected
         } else {
-            Presence::Unknown
+            RaftPresence::Unknown
         };
         cluster.readiness.insert(member.id, Readiness::decide(own.as_ref(), seen));
         cluster.members.push((member.clone(), presence));
@@ -105,17 +108,17 @@ async fn find_downgrade(
     client: &Client,
     topology: &Topology,
     liveness: &BTreeMap<u64, Liveness>,
-) -> Downgrade {
+) -> DowngradeState {
     let members = topology.own_seeds().map(|(endpoint, status)| {
         let works = liveness.get(&header(status).member_id) == Some(&Liveness::Works);
         let can_tell = works && !status.is_learner;
         (status, can_tell.then(|| client.at(endpoint)))
     });
-    Downgrade::find(&members.collect::<Vec<_>>()).await
+    DowngradeState::find(&members.collect::<Vec<_>>()).await
 }
 
 /// Fills in the roles, the releases and the links, and why a member has not reported them.
-fn record_replies(cluster: &mut Observation, topology: &Topology, views: &[MemberView]) {
+fn record_replies(cluster: &mut ClusterObservation, topology: &Topology, views: &[MemberView]) {
     let mut statuses: BTreeMap<_, _> =
         topology.statuses().map(|status| (header(status).member_id, status)).collect();
     let mut pages = BTreeMap::new();
@@ -125,7 +128,7 @@ fn record_replies(cluster: &mut Observation, topology: &Topology, views: &[Membe
         cluster.status_gaps.extend(view.status_gap().map(|gap| (view.id, gap)));
         cluster.metrics_gaps.extend(view.metrics_gap().map(|gap| (view.id, gap.clone())));
     }
-    cluster.roles = Roles::decide(
+    cluster.roles = RaftRoles::decide(
         views
             .iter()
             .map(|view| Testimony { status: statuses.get(&view.id).copied(), ..view.testimony() }),
@@ -134,10 +137,10 @@ fn record_replies(cluster: &mut Observation, topology: &Topology, views: &[Membe
         .iter()
         .filter_map(|(id, status)| Some((*id, Version::parse(&status.version)?)))
         .collect();
-    cluster.links = Links::new(pages.iter().map(|(id, page)| (*id, *page)));
+    cluster.links = PeerLinks::new(pages.iter().map(|(id, page)| (*id, *page)));
     if cluster.cluster_version.is_none() {
         let leader = cluster.roles.leader.and_then(|(_, id)| pages.get(&id).copied());
-        cluster.cluster_version = leader.and_then(Metrics::cluster_version);
+        cluster.cluster_version = leader.and_then(MemberMetrics::cluster_version);
     }
 }
 
@@ -161,8 +164,8 @@ async fn find_current_endpoint(client: &Client) -> Result<Option<Client>, Error>
 }
 
 /// Uses only the replies of the client's own endpoints.
-fn roles_by_endpoints(topology: &Topology) -> Roles {
-    Roles::decide(topology.members.iter().map(|member| Testimony {
+fn roles_by_endpoints(topology: &Topology) -> RaftRoles {
+    RaftRoles::decide(topology.members.iter().map(|member| Testimony {
         id: member.id,
         is_listed_as_learner: member.is_learner,
         status: topology.statuses().find(|status| header(status).member_id == member.id),
@@ -178,7 +181,7 @@ async fn question(client: &Client, survey: &MemberSurvey, member: &Member) -> Me
     view
 }
 
-async fn probe_leader(client: &Client, survey: &MemberSurvey) -> Result<Probe, String> {
+async fn probe_leader(client: &Client, survey: &MemberSurvey) -> Result<MemberProbe, String> {
     let id = roles_by_endpoints(&survey.topology).leader.map(|(_, id)| id);
     let leader =
         survey.members().iter().find(|it| Some(it.id) == id).ok_or("an election has begun")?;
@@ -190,7 +193,7 @@ async fn probe_leader(client: &Client, survey: &MemberSurvey) -> Result<Probe, S
 
 async fn examine_leader(
     survey: &MemberSurvey,
-    leader: &Probe,
+    leader: &MemberProbe,
 ) -> Result<BTreeMap<u64, Replication>, String> {
     let (connected, metrics) = listen(leader, survey.members()).await?;
     let followers: Vec<_> = connected.iter().copied().filter(|id| *id != leader.id).collect();
@@ -208,7 +211,10 @@ async fn examine_leader(
 
 /// Reads the leader's metrics until each member has sent a message, or has been silent for too
 /// long. Returns the IDs of the connected members, and the last reading.
-async fn listen(leader: &Probe, members: &[Member]) -> Result<(Vec<u64>, Metrics), String> {
+async fn listen(
+    leader: &MemberProbe,
+    members: &[Member],
+) -> Result<(Vec<u64>, MemberMetrics), String> {
     let first = leader.metrics().await.required()?;
     let mut first_heartbeat = None;
     loop {

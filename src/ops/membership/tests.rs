@@ -8,12 +8,13 @@ use crate::pb::etcdserverpb::Member;
 /// Each character is a voter: `+` is current, `-` is down, `s` receives a snapshot, `b` is behind,
 /// `?` is connected with an unknown log, and `x` fails its probe. `L` is a running learner, `l` is a stopped one, and a
 /// space is no member. The IDs start at 1.
-pub(crate) fn cluster(states: &str) -> Observation {
-    let mut cluster = Observation { has_leader: true, ..Observation::default() };
+pub(crate) fn cluster(states: &str) -> ClusterObservation {
+    let mut cluster = ClusterObservation { has_leader: true, ..ClusterObservation::default() };
     for (id, state) in (1..).zip(states.chars()).filter(|(_, state)| *state != ' ') {
         let is_connected = !matches!(state, '-' | 'l');
         let is_learner = matches!(state, 'L' | 'l');
-        let presence = if is_connected { Presence::Connected } else { Presence::Disconnected };
+        let presence =
+            if is_connected { RaftPresence::Connected } else { RaftPresence::Disconnected };
         let missing_entries = match state {
             '+' | '-' | 'x' | 'L' => Some(0),
             'b' => Some(7),
@@ -52,8 +53,8 @@ fn removal_waits_only_if_catching_up_gives_a_quorum() {
         ("-+++s", false, false, false),
         ("++s--", true, false, false),
     ] {
-        let forecast = Forecast::new(&cluster(states), Proposal::Remove(1)).unwrap();
-        assert_eq!(forecast.risks.contains(&Risk::LosesQuorum), loses_quorum, "{states}");
+        let forecast = Forecast::new(&cluster(states), ProposedChange::Remove(1)).unwrap();
+        assert_eq!(forecast.risks.contains(&MembershipRisk::LosesQuorum), loses_quorum, "{states}");
         assert_eq!(forecast.doubt.is_some(), has_doubt, "{states}");
         assert_eq!(forecast.needs_catch_up(), waits, "{states}");
     }
@@ -64,9 +65,9 @@ fn commit_without_the_removed_member_excuses_a_stalled_voter() {
     for (states, has_committed, loses_quorum) in
         [("-+x", true, false), ("-+x", false, true), ("++x", true, true), ("-+-", true, true)]
     {
-        let cluster = Observation { has_committed, ..cluster(states) };
-        let forecast = Forecast::new(&cluster, Proposal::Remove(1)).unwrap();
-        assert_eq!(forecast.risks.contains(&Risk::LosesQuorum), loses_quorum, "{states}");
+        let cluster = ClusterObservation { has_committed, ..cluster(states) };
+        let forecast = Forecast::new(&cluster, ProposedChange::Remove(1)).unwrap();
+        assert_eq!(forecast.risks.contains(&MembershipRisk::LosesQuorum), loses_quorum, "{states}");
     }
 }
 
@@ -75,8 +76,8 @@ fn promotion_loses_the_quorum_only_if_it_needs_a_stopped_learner() {
     for (states, loses_quorum) in
         [("L+", false), ("l+", true), ("l++", false), ("l++-", true), ("L++-", false)]
     {
-        let forecast = Forecast::new(&cluster(states), Proposal::Promote(1)).unwrap();
-        assert_eq!(forecast.risks == [Risk::LosesQuorum], loses_quorum, "{states}");
+        let forecast = Forecast::new(&cluster(states), ProposedChange::Promote(1)).unwrap();
+        assert_eq!(forecast.risks == [MembershipRisk::LosesQuorum], loses_quorum, "{states}");
     }
 }
 
@@ -99,7 +100,7 @@ fn only_the_last_old_member_finishes_an_upgrade() {
                 .versions
                 .extend(minor.to_digit(10).map(|it| (id, Version::new(3, it.into(), 1))));
         }
-        let forecast = Forecast::new(&cluster, Proposal::Remove(1)).unwrap();
+        let forecast = Forecast::new(&cluster, ProposedChange::Remove(1)).unwrap();
         assert_eq!(forecast.upgrade, finishes.then_some(Upgrade { from: 5, to: 6 }), "{minors}");
         assert_eq!(forecast.risks, []);
     }

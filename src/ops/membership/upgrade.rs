@@ -2,10 +2,10 @@
 //!
 //! The cluster version is the lowest version of all members, including those that are down.
 
-use super::observation::Observation;
+use super::observation::ClusterObservation;
 use crate::base::release::Version;
 use crate::client::Client;
-use crate::ops::survey::Gap;
+use crate::ops::survey::EvidenceGap;
 use crate::pb::etcdserverpb::StatusResponse;
 
 /// A rise of the cluster version, as minor versions of etcd 3.
@@ -17,7 +17,10 @@ pub(crate) struct Upgrade {
 
 impl Upgrade {
     /// Fails if the answer depends on a version that is unknown.
-    pub(super) fn after_removal(cluster: &Observation, id: u64) -> Result<Option<Self>, Vec<Gap>> {
+    pub(super) fn after_removal(
+        cluster: &ClusterObservation,
+        id: u64,
+    ) -> Result<Option<Self>, Vec<EvidenceGap>> {
         let minor = |id| cluster.versions.get(&id).map(|version| version.minor);
         let staying = cluster.members.iter().map(|(member, _)| member.id).filter(|it| *it != id);
         let unknown = staying.clone().filter(|id| minor(*id).is_none());

@@ -9,7 +9,7 @@ use std::time::{Duration, Instant};
 
 use bytes::Bytes;
 
-use crate::client::{Client, Error, History, Outcome};
+use crate::client::{Client, ClusterHistory, Error, Outcome};
 use crate::pb::errors;
 use crate::pb::etcdserverpb::compare::CompareResult::Equal;
 use crate::pb::etcdserverpb::request_op::Request;
@@ -32,10 +32,10 @@ struct Write {
     age: Duration,
 }
 
-pub(super) struct Destination<'a> {
+pub(super) struct MirrorDestination<'a> {
     client: &'a Client,
     note: &'a dyn Fn(&str),
-    history: History,
+    history: ClusterHistory,
     /// The last write of each remembered key is in one of these two lists. The newest put is last.
     puts: VecDeque<Write>,
     deletions: VecDeque<Write>,
@@ -44,7 +44,7 @@ pub(super) struct Destination<'a> {
     can_read: bool,
 }
 
-impl<'a> Destination<'a> {
+impl<'a> MirrorDestination<'a> {
     pub(super) fn new(client: &'a Client, note: &'a dyn Fn(&str)) -> Self {
         let (history, puts, deletions) = Default::default();
         Self { client, note, history, puts, deletions, verified_at: 0, can_read: true }

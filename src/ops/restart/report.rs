@@ -6,7 +6,7 @@ use std::time::Duration;
 use crate::client::Error;
 use crate::client::members::SelectError;
 use crate::ops::leadership::LeaderMove;
-use crate::ops::membership::Observation;
+use crate::ops::membership::ClusterObservation;
 use crate::pb::etcdserverpb::Member;
 
 /// Receives each step. A dry run reports the steps that it would take.
@@ -24,7 +24,7 @@ pub(crate) enum RestartEvent<'e> {
     },
     CanStop {
         member: &'e Member,
-        cluster: &'e Observation,
+        cluster: &'e ClusterObservation,
     },
     /// The cluster has no quorum without the member, and the run is forced.
     Outage(&'e Member),
@@ -72,7 +72,7 @@ pub(crate) enum RestartObstacle {
     },
     CannotStop {
         member: Member,
-        cluster: Box<Observation>,
+        cluster: Box<ClusterObservation>,
     },
 }
 

@@ -1,7 +1,7 @@
 //! Finds out which members answer and work, and which one leads.
 
 use crate::base::excerpt::Url;
-use crate::client::members::{Location, display_name, header};
+use crate::client::members::{LocatedMember, display_name, header};
 use crate::client::{Client, Error};
 use crate::ops::survey::{MemberSurvey, alarmed};
 use crate::pb::etcdserverpb::{Member, StatusResponse};
@@ -16,7 +16,7 @@ pub(super) struct RollCall {
 
 pub(super) struct Attendee {
     pub(super) member: Member,
-    pub(super) location: Location,
+    pub(super) location: LocatedMember,
     /// Why it has failed the raft probe.
     pub(super) failure: Option<String>,
 }

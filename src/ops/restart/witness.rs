@@ -16,7 +16,7 @@ use super::roll_call::{Attendee, RollCall};
 use super::rolling::RestartOptions;
 use crate::client::members::{display_name, header, reason};
 use crate::client::{Client, HeldConnection};
-use crate::ops::survey::{MemberSurvey, Probe};
+use crate::ops::survey::{MemberProbe, MemberSurvey};
 use crate::pb::etcdserverpb::Member;
 
 const POLL_INTERVAL: Duration = Duration::from_millis(250);
@@ -167,7 +167,7 @@ impl Witness {
             && self.connection.is_some()
             && member.client_ur_ls == self.member.client_ur_ls
             && let Err(gap) =
-                Probe::new(client, member.id, &name, &self.endpoint).status().await.required()
+                MemberProbe::new(client, member.id, &name, &self.endpoint).status().await.required()
         {
             return Ok(RestartStage::Away(gap.reason));
         }
@@ -178,7 +178,7 @@ impl Witness {
     async fn confirm_current(
         &self,
         member: &Member,
-        probe: &Probe,
+        probe: &MemberProbe,
         proof: RestartProof,
     ) -> Result<RestartStage, RestartError> {
         if !member.is_learner
@@ -202,7 +202,7 @@ impl Witness {
     }
 }
 
-async fn start_time(probe: &Probe) -> Option<f64> {
+async fn start_time(probe: &MemberProbe) -> Option<f64> {
     probe.metrics().await.required().ok()?.start_time()
 }
 

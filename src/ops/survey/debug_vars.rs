@@ -6,7 +6,7 @@ use std::time::Duration;
 use serde::Deserialize;
 use tokio::time::{Instant, sleep};
 
-use super::{Evidence, Gap, Probe, Reply, Source};
+use super::{EvidenceGap, EvidenceSource, MemberEvidence, MemberProbe, Reply};
 
 /// How long a voter may take to store a committed entry. A client's usual timeout is 5 seconds.
 pub(crate) const CATCH_UP_TIME: Duration = Duration::from_secs(3);
@@ -44,10 +44,10 @@ impl Reply for Vars {
 }
 
 impl RaftStatus {
-    async fn fetch(leader: &Probe) -> Result<Self, Gap> {
+    async fn fetch(leader: &MemberProbe) -> Result<Self, EvidenceGap> {
         let raft = leader.debug_vars::<Vars>("raft status").await.required()?.raft;
         if raft.id != raft.lead {
-            return Err(leader.gap(Source::DebugVars, "it is no longer the leader"));
+            return Err(leader.gap(EvidenceSource::DebugVars, "it is no longer the leader"));
         }
         Ok(raft)
     }
@@ -58,16 +58,19 @@ impl RaftStatus {
 }
 
 /// Returns a member's arguments. They can hold secrets.
-pub(crate) async fn fetch_arguments(member: &Probe) -> Result<Vec<String>, Gap> {
+pub(crate) async fn fetch_arguments(member: &MemberProbe) -> Result<Vec<String>, EvidenceGap> {
     let vars = member.debug_vars::<Vars>("command line").await.required()?;
-    let missing = || member.gap(Source::DebugVars, "/debug/vars has no command line");
+    let missing = || member.gap(EvidenceSource::DebugVars, "/debug/vars has no command line");
     Ok(vars.cmdline.ok_or_else(missing)?.into_iter().skip(1).collect())
 }
 
 /// Returns those of the listed members `ids` that the leader's raft status lacks.
 ///
 /// A restore by etcd 3.4 leaves such zombies in the database.
-pub(crate) async fn find_zombies(leader: &Probe, ids: &[u64]) -> Result<Vec<u64>, Gap> {
+pub(crate) async fn find_zombies(
+    leader: &MemberProbe,
+    ids: &[u64],
+) -> Result<Vec<u64>, EvidenceGap> {
     let gap = match compare_with_raft(leader, ids).await {
         Ok(zombies) => return Ok(zombies),
         Err(gap) => gap,
@@ -75,16 +78,16 @@ pub(crate) async fn find_zombies(leader: &Probe, ids: &[u64]) -> Result<Vec<u64>
     // A metrics listener has no raft status. But raft addresses only the members that it knows, so
     // the metrics can rule out a zombie.
     match leader.metrics().await {
-        Evidence::Found(page)
+        MemberEvidence::Found(page)
             if ids.iter().all(|id| *id == leader.id || page.has_addressed(*id)) =>
         {
             Ok(Vec::new())
         }
-        Evidence::Found(_) | Evidence::Missing(_) => Err(gap),
+        MemberEvidence::Found(_) | MemberEvidence::Missing(_) => Err(gap),
     }
 }
 
-async fn compare_with_raft(leader: &Probe, ids: &[u64]) -> Result<Vec<u64>, Gap> {
+async fn compare_with_raft(leader: &MemberProbe, ids: &[u64]) -> Result<Vec<u64>, EvidenceGap> {
     let Some(progress) = RaftStatus::fetch(leader).await?.progress else { return Ok(Vec::new()) };
     let mut zombies = ids.to_vec();
     zombies.retain(|id| !progress.contains_key(&format!("{id:x}")));
@@ -99,10 +102,10 @@ async fn compare_with_raft(leader: &Probe, ids: &[u64]) -> Result<Vec<u64>, Gap>
 /// Gives the members `ids` up to `wait` to store every entry that is committed now. Returns how many
 /// of those entries each one still lacks.
 pub(crate) async fn find_missing_entries(
-    leader: &Probe,
+    leader: &MemberProbe,
     ids: &[u64],
     wait: Duration,
-) -> Result<BTreeMap<u64, u64>, Gap> {
+) -> Result<BTreeMap<u64, u64>, EvidenceGap> {
     if ids.is_empty() {
         return Ok(BTreeMap::new());
     }

@@ -17,12 +17,12 @@ pub(crate) trait Reply {
 /// must refuse, or report the gap in an [`Unchecked`](super::Unchecked).
 #[derive(Debug)]
 #[must_use]
-pub(crate) enum Evidence<T> {
+pub(crate) enum MemberEvidence<T> {
     Found(Verified<T>),
-    Missing(Gap),
+    Missing(EvidenceGap),
 }
 
-/// A reply from the member that was asked. Only [`Evidence::new`] creates one.
+/// A reply from the member that was asked. Only [`MemberEvidence::new`] creates one.
 #[derive(Debug)]
 pub(crate) struct Verified<T> {
     reply: T,
@@ -30,16 +30,16 @@ pub(crate) struct Verified<T> {
 
 /// Why a member's evidence is missing.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) struct Gap {
+pub(crate) struct EvidenceGap {
     /// The member's name, or its endpoint.
     pub(crate) member: String,
-    pub(crate) source: Source,
+    pub(crate) source: EvidenceSource,
     pub(crate) reason: String,
 }
 
 /// Where evidence comes from.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Source {
+pub(crate) enum EvidenceSource {
     Status,
     Read,
     /// The probe of [`Liveness`](super::Liveness).
@@ -54,9 +54,14 @@ pub(crate) enum Source {
     Link,
 }
 
-impl<T: Reply> Evidence<T> {
+impl<T: Reply> MemberEvidence<T> {
     /// Accepts `reply` only if the member `id` sent it. A load balancer can pass on that of another.
-    pub(crate) fn new(id: u64, name: &str, source: Source, reply: Result<T, String>) -> Self {
+    pub(crate) fn new(
+        id: u64,
+        name: &str,
+        source: EvidenceSource,
+        reply: Result<T, String>,
+    ) -> Self {
         let reason = match reply {
             Ok(reply) => match reply.sender() {
                 Some(sender) if sender == id => return Self::Found(Verified { reply }),
@@ -65,13 +70,13 @@ impl<T: Reply> Evidence<T> {
             },
             Err(reason) => reason,
         };
-        Self::Missing(Gap { member: name.to_owned(), source, reason })
+        Self::Missing(EvidenceGap { member: name.to_owned(), source, reason })
     }
 }
 
-impl<T> Evidence<T> {
+impl<T> MemberEvidence<T> {
     /// Makes the gap an error, for a check that cannot go on without the reply.
-    pub(crate) fn required(self) -> Result<T, Gap> {
+    pub(crate) fn required(self) -> Result<T, EvidenceGap> {
         match self {
             Self::Found(found) => Ok(found.into_reply()),
             Self::Missing(gap) => Err(gap),
@@ -93,24 +98,26 @@ impl<T> Deref for Verified<T> {
     }
 }
 
-impl fmt::Display for Gap {
+impl fmt::Display for EvidenceGap {
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
         let Self { member, source, reason } = self;
         match source {
-            Source::Status => write!(out, "no status from {member}: {reason}"),
-            Source::Read => write!(out, "no linearizable read from {member}: {reason}"),
-            Source::Raft => write!(out, "no request through raft on {member}: {reason}"),
-            Source::MemberList => write!(out, "no member list from {member}: {reason}"),
-            Source::Hash => write!(out, "no hash from {member}: {reason}"),
-            Source::Metrics => write!(out, "cannot read the metrics of {member}: {reason}"),
-            Source::DebugVars => write!(out, "cannot read /debug/vars of {member}: {reason}"),
-            Source::Address | Source::Link => write!(out, "{member}: {reason}"),
+            EvidenceSource::Status => write!(out, "no status from {member}: {reason}"),
+            EvidenceSource::Read => write!(out, "no linearizable read from {member}: {reason}"),
+            EvidenceSource::Raft => write!(out, "no request through raft on {member}: {reason}"),
+            EvidenceSource::MemberList => write!(out, "no member list from {member}: {reason}"),
+            EvidenceSource::Hash => write!(out, "no hash from {member}: {reason}"),
+            EvidenceSource::Metrics => write!(out, "cannot read the metrics of {member}: {reason}"),
+            EvidenceSource::DebugVars => {
+                write!(out, "cannot read /debug/vars of {member}: {reason}")
+            }
+            EvidenceSource::Address | EvidenceSource::Link => write!(out, "{member}: {reason}"),
         }
     }
 }
 
-impl From<Gap> for String {
-    fn from(gap: Gap) -> Self {
+impl From<EvidenceGap> for String {
+    fn from(gap: EvidenceGap) -> Self {
         gap.to_string()
     }
 }

@@ -6,11 +6,11 @@
 
 use std::collections::BTreeMap;
 
-use super::Metrics;
+use super::MemberMetrics;
 
 /// What the members report about their peer connections.
 #[derive(Debug, Default)]
-pub(crate) struct Links {
+pub(crate) struct PeerLinks {
     /// For each member, whether its link to each peer is active. A link that never came up is absent.
     views: BTreeMap<u64, BTreeMap<u64, bool>>,
 }
@@ -24,7 +24,7 @@ enum Link {
 
 /// Whether some voters have a quorum in which each one reaches each other.
 #[derive(Debug, PartialEq, Eq)]
-pub(crate) enum Election {
+pub(crate) enum ElectionForecast {
     Possible,
     /// The links between these pairs of members are down.
     Impossible(Vec<[u64; 2]>),
@@ -32,8 +32,8 @@ pub(crate) enum Election {
     Unknown(Vec<[u64; 2]>),
 }
 
-impl Links {
-    pub(crate) fn new<'m>(pages: impl IntoIterator<Item = (u64, &'m Metrics)>) -> Self {
+impl PeerLinks {
+    pub(crate) fn new<'m>(pages: impl IntoIterator<Item = (u64, &'m MemberMetrics)>) -> Self {
         let views = pages.into_iter().map(|(id, page)| (id, page.peer_links()));
         // A member that works has some link, so a page without any does not report them.
         Self { views: views.filter(|(_, view)| !view.is_empty()).collect() }
@@ -57,18 +57,18 @@ impl Links {
     }
 
     /// A voter that reaches a quorum is not enough. It loses the election if its log is the shortest.
-    pub(crate) fn election(&self, voters: &[u64], quorum: usize) -> Election {
+    pub(crate) fn election(&self, voters: &[u64], quorum: usize) -> ElectionForecast {
         let pairs = |wanted: Link| {
             let all = voters.iter().enumerate();
             let all = all.flat_map(|(at, a)| voters[at + 1..].iter().map(|b| [*a, *b]));
             all.filter(|pair| self.between(*pair) == wanted).collect()
         };
         if has_group(voters, quorum, &|pair| self.between(pair) == Link::Up) {
-            Election::Possible
+            ElectionForecast::Possible
         } else if has_group(voters, quorum, &|pair| self.between(pair) != Link::Down) {
-            Election::Unknown(pairs(Link::Unknown))
+            ElectionForecast::Unknown(pairs(Link::Unknown))
         } else {
-            Election::Impossible(pairs(Link::Down))
+            ElectionForecast::Impossible(pairs(Link::Down))
         }
     }
 }
@@ -100,21 +100,21 @@ mod tests {
 
     /// Each word is one member's view of its links to the members 1, 2 and so on: `+` is active,
     /// `-` was lost, and `.` never came up. `?` is a member without metrics.
-    fn links(words: &str) -> Links {
+    fn links(words: &str) -> PeerLinks {
         let view = |word: &str| {
             let ends = (1..).zip(word.chars()).filter(|(_, end)| *end != '.');
             ends.map(|(peer, end)| (peer, end == '+')).collect()
         };
         let known = (1..).zip(words.split(' ')).filter(|(_, word)| *word != "?");
-        Links { views: known.map(|(id, word)| (id, view(word))).collect() }
+        PeerLinks { views: known.map(|(id, word)| (id, view(word))).collect() }
     }
 
     #[test]
     fn link_is_down_if_it_never_came_up_or_no_end_reports_it() {
-        let down = Election::Impossible(vec![[2, 3]]);
-        let unknown = Election::Unknown(vec![[2, 3]]);
+        let down = ElectionForecast::Impossible(vec![[2, 3]]);
+        let unknown = ElectionForecast::Unknown(vec![[2, 3]]);
         for (words, expected) in [
-            ("? +.+ ++.", &Election::Possible),
+            ("? +.+ ++.", &ElectionForecast::Possible),
             ("? +.. +..", &down),
             ("? +.+ +..", &down),
             ("? +.. ?", &down),
@@ -131,11 +131,11 @@ mod tests {
     #[test]
     fn quorum_needs_a_link_between_each_two_of_its_voters() {
         let election = |words| links(words).election(&[2, 3, 4, 5], 3);
-        assert_eq!(election("? +..++ +..++ +++.+ ++++."), Election::Possible);
-        assert_eq!(election("? ? ++.++ +++.+ ++++."), Election::Possible);
+        assert_eq!(election("? +..++ +..++ +++.+ ++++."), ElectionForecast::Possible);
+        assert_eq!(election("? ? ++.++ +++.+ ++++."), ElectionForecast::Possible);
         assert_eq!(
             election("? +..++ +..++ +++.. +++.."),
-            Election::Impossible(vec![[2, 3], [4, 5]])
+            ElectionForecast::Impossible(vec![[2, 3], [4, 5]])
         );
     }
 }

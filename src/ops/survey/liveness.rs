@@ -19,8 +19,8 @@ use futures_util::stream::FuturesUnordered;
 use tokio::time::{Instant, sleep, sleep_until, timeout};
 
 use super::probe::{MAX_ATTEMPTS, pause};
-use super::{Evidence, Gap, MemberSurvey, Probe, Reply, Source, lag};
-use crate::client::members::{Location, advertises, display_name, reason};
+use super::{EvidenceGap, EvidenceSource, MemberEvidence, MemberProbe, MemberSurvey, Reply, lag};
+use crate::client::members::{LocatedMember, advertises, display_name, reason};
 use crate::client::{Cause, Client, Error};
 use crate::pb::errors;
 use crate::pb::etcdserverpb::alarm_request::AlarmAction;
@@ -43,7 +43,7 @@ pub(crate) enum Liveness {
     /// An address that the user gave for the member refuses connections.
     Down,
     /// The member cannot be asked. Only then does an indirect sign count.
-    Unknown(Gap),
+    Unknown(EvidenceGap),
 }
 
 impl Liveness {
@@ -60,21 +60,21 @@ pub(crate) fn for_probes(client: &Client) -> Client {
     client.within(client.limit().map_or(MAX_WAIT, |at| MAX_WAIT.min(at - Instant::now())))
 }
 
-impl Probe {
+impl MemberProbe {
     /// Sends the probe to a voter.
     pub(crate) async fn liveness(&self) -> Liveness {
         match self.send_probe().await {
-            Ok(Evidence::Found(_)) => Liveness::Works,
-            Ok(Evidence::Missing(gap)) => Liveness::Unknown(gap),
+            Ok(MemberEvidence::Found(_)) => Liveness::Works,
+            Ok(MemberEvidence::Missing(gap)) => Liveness::Unknown(gap),
             Err(reason) => Liveness::Fails(reason),
         }
     }
 
     /// Fails with the reason if the member has taken the request, and has not completed it.
-    async fn send_probe(&self) -> Result<Evidence<AlarmResponse>, String> {
+    async fn send_probe(&self) -> Result<MemberEvidence<AlarmResponse>, String> {
         let port = match &self.port {
             Ok(port) => for_probes(port).require_leader(true),
-            Err(why) => return Ok(Evidence::Missing(self.gap(Source::Status, why))),
+            Err(why) => return Ok(MemberEvidence::Missing(self.gap(EvidenceSource::Status, why))),
         };
         let mut attempt = 1;
         loop {
@@ -85,8 +85,8 @@ impl Probe {
             let is_misrouted = reply.as_ref().is_ok_and(|reply| {
                 reply.sender().is_some_and(|sender| sender != self.id) && attempt < MAX_ATTEMPTS
             });
-            match Evidence::new(self.id, &self.name, Source::Raft, reply) {
-                Evidence::Missing(_) if is_misrouted => pause(self.id, attempt).await,
+            match MemberEvidence::new(self.id, &self.name, EvidenceSource::Raft, reply) {
+                MemberEvidence::Missing(_) if is_misrouted => pause(self.id, attempt).await,
                 evidence => return Ok(evidence),
             }
             attempt += 1;
@@ -95,10 +95,10 @@ impl Probe {
 
     /// Fails unless a voter has every committed entry. If it rejects the probe, a linearizable read
     /// decides.
-    pub(crate) async fn confirm_caught_up(&self) -> Result<(), Gap> {
-        match self.send_probe().await.map_err(|reason| self.gap(Source::Raft, reason))? {
-            Evidence::Found(_) => Ok(()),
-            Evidence::Missing(_) => self.read().await.required().map(drop),
+    pub(crate) async fn confirm_caught_up(&self) -> Result<(), EvidenceGap> {
+        match self.send_probe().await.map_err(|reason| self.gap(EvidenceSource::Raft, reason))? {
+            MemberEvidence::Found(_) => Ok(()),
+            MemberEvidence::Missing(_) => self.read().await.required().map(drop),
         }
     }
 
@@ -197,7 +197,8 @@ impl MemberSurvey {
     ) -> BTreeMap<u64, Liveness> {
         let checks = self.members().iter().map(async |member| {
             let location = self.locate(search, member).await;
-            let probe = Probe::new(client, member.id, &display_name(member), &location.endpoint);
+            let probe =
+                MemberProbe::new(client, member.id, &display_name(member), &location.endpoint);
             let liveness = match &location.status {
                 Err(why) => Some(self.judge_absence(member, location, &probe, why)),
                 Ok(status) if status.leader == 0 => {
@@ -233,7 +234,13 @@ impl MemberSurvey {
     }
 
     /// Judges a member that has reported no status.
-    fn judge_absence(&self, member: &Member, at: &Location, probe: &Probe, why: &str) -> Liveness {
+    fn judge_absence(
+        &self,
+        member: &Member,
+        at: &LocatedMember,
+        probe: &MemberProbe,
+        why: &str,
+    ) -> Liveness {
         let topology = &self.topology;
         if topology.refusals().any(|url| advertises(member, url) && !topology.is_shared(url)) {
             return Liveness::Down;
@@ -243,7 +250,7 @@ impl MemberSurvey {
                 Liveness::Fails(why.to_owned())
             }
             // An advertised URL can be wrong, or closed to this machine.
-            _ => Liveness::Unknown(probe.gap(Source::Status, why)),
+            _ => Liveness::Unknown(probe.gap(EvidenceSource::Status, why)),
         }
     }
 
@@ -254,9 +261,15 @@ impl MemberSurvey {
 }
 
 /// `voter` has just completed the probe.
-async fn check_learner(client: &Client, learner: &Probe, voter: Option<&Probe>) -> Liveness {
+async fn check_learner(
+    client: &Client,
+    learner: &MemberProbe,
+    voter: Option<&MemberProbe>,
+) -> Liveness {
     let Some(voter) = voter else {
-        return Liveness::Unknown(learner.gap(Source::Raft, "no voter completes a request"));
+        return Liveness::Unknown(
+            learner.gap(EvidenceSource::Raft, "no voter completes a request"),
+        );
     };
     let until = for_probes(client).limit().unwrap_or_else(Instant::now);
     match voter.status().await.required() {

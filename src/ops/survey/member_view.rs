@@ -7,9 +7,12 @@ use std::time::Duration;
 
 use tokio::time::Instant;
 
-use super::{Evidence, Gap, MemberSurvey, Metrics, Probe, Source, Testimony, is_cut_off};
+use super::{
+    EvidenceGap, EvidenceSource, MemberEvidence, MemberMetrics, MemberProbe, MemberSurvey,
+    Testimony, is_cut_off,
+};
 use crate::client::Client;
-use crate::client::members::{Location, display_name};
+use crate::client::members::{LocatedMember, display_name};
 use crate::pb::etcdserverpb::{Member, StatusResponse};
 
 /// The record of one listed member.
@@ -22,13 +25,13 @@ pub(crate) struct MemberView {
     pub(crate) endpoint: String,
     pub(crate) is_learner: bool,
     /// The result of the search for the member. No later step changes it.
-    pub(crate) location: Location,
+    pub(crate) location: LocatedMember,
     /// The latest status, or why there is none.
     pub(crate) answer: Result<Answer, String>,
     /// Set by [`MemberView::check_cut_off`].
     pub(crate) is_cut_off: bool,
     /// `None` until [`MemberView::read_metrics`].
-    pub(crate) metrics_reply: Option<Evidence<Metrics>>,
+    pub(crate) metrics_reply: Option<MemberEvidence<MemberMetrics>>,
     /// A column of `status` needs the metrics.
     pub(super) shows_metrics: bool,
 }
@@ -87,30 +90,30 @@ impl MemberView {
         self.metrics_reply = Some(survey.first_metrics(client, listed).await);
     }
 
-    pub(crate) fn probe(&self, client: &Client) -> Probe {
-        Probe::new(client, self.id, &self.name, &self.endpoint)
+    pub(crate) fn probe(&self, client: &Client) -> MemberProbe {
+        MemberProbe::new(client, self.id, &self.name, &self.endpoint)
     }
 
     pub(crate) fn status(&self) -> Option<&StatusResponse> {
         self.answer.as_ref().ok().map(|answer| &answer.status)
     }
 
-    pub(crate) fn status_gap(&self) -> Option<Gap> {
+    pub(crate) fn status_gap(&self) -> Option<EvidenceGap> {
         let reason = self.answer.as_ref().err()?.clone();
-        Some(Gap { member: self.name.clone(), source: Source::Status, reason })
+        Some(EvidenceGap { member: self.name.clone(), source: EvidenceSource::Status, reason })
     }
 
-    pub(crate) fn metrics(&self) -> Option<&Metrics> {
+    pub(crate) fn metrics(&self) -> Option<&MemberMetrics> {
         match self.metrics_reply.as_ref()? {
-            Evidence::Found(metrics) => Some(metrics),
-            Evidence::Missing(_) => None,
+            MemberEvidence::Found(metrics) => Some(metrics),
+            MemberEvidence::Missing(_) => None,
         }
     }
 
-    pub(crate) fn metrics_gap(&self) -> Option<&Gap> {
+    pub(crate) fn metrics_gap(&self) -> Option<&EvidenceGap> {
         match self.metrics_reply.as_ref()? {
-            Evidence::Found(_) => None,
-            Evidence::Missing(gap) => Some(gap),
+            MemberEvidence::Found(_) => None,
+            MemberEvidence::Missing(gap) => Some(gap),
         }
     }
 

@@ -7,9 +7,9 @@ use futures_util::future::{join, join_all};
 use tokio::sync::OnceCell;
 
 use super::probe::{MAX_ATTEMPTS, pause};
-use super::{Evidence, Metrics, Probe, Reply, Source};
+use super::{EvidenceSource, MemberEvidence, MemberMetrics, MemberProbe, Reply};
 use crate::base::excerpt::Url;
-use crate::client::members::{Location, Topology, display_name};
+use crate::client::members::{LocatedMember, Topology, display_name};
 use crate::client::{Cause, Client, Error};
 use crate::pb::etcdserverpb::Member;
 
@@ -21,7 +21,7 @@ use crate::pb::etcdserverpb::Member;
 #[derive(Debug)]
 pub(crate) struct MemberSurvey {
     pub(crate) topology: Topology,
-    locations: BTreeMap<u64, OnceCell<Location>>,
+    locations: BTreeMap<u64, OnceCell<LocatedMember>>,
     metrics_urls: Vec<Url>,
     listeners: OnceCell<Listeners>,
 }
@@ -32,7 +32,7 @@ pub(crate) struct Listeners {
     /// By the ID of the member that answered there.
     urls: BTreeMap<u64, String>,
     /// The pages that named those members, until a check takes them.
-    first_pages: Mutex<BTreeMap<u64, Metrics>>,
+    first_pages: Mutex<BTreeMap<u64, MemberMetrics>>,
     /// One error for each other URL.
     pub(crate) errors: Vec<String>,
 }
@@ -66,7 +66,7 @@ impl MemberSurvey {
     }
 
     /// `member` must be one of [`MemberSurvey::members`].
-    pub(crate) async fn locate(&self, client: &Client, member: &Member) -> &Location {
+    pub(crate) async fn locate(&self, client: &Client, member: &Member) -> &LocatedMember {
         let search = async {
             let mut location = self.topology.locate(client, member).await;
             for attempt in 1..MAX_ATTEMPTS {
@@ -82,18 +82,18 @@ impl MemberSurvey {
     }
 
     /// Returns whether another member answered at a URL that several members advertise.
-    fn may_be_balancer(&self, location: &Location) -> bool {
+    fn may_be_balancer(&self, location: &LocatedMember) -> bool {
         let is_other_member =
             location.status.is_err() && location.cause.is_none() && !location.endpoint.is_empty();
         is_other_member && self.topology.is_shared(&location.endpoint)
     }
 
-    pub(crate) async fn probe(&self, client: &Client, member: &Member) -> Probe {
+    pub(crate) async fn probe(&self, client: &Client, member: &Member) -> MemberProbe {
         let (location, listeners) = join(self.locate(client, member), self.listeners(client)).await;
         let port = || client.at(&location.endpoint);
         // A defragmentation blocks the status, but not the metrics.
         let is_busy = matches!(location.cause, Some(Cause::Pending(_)));
-        let probe = Probe {
+        let probe = MemberProbe {
             id: member.id,
             name: display_name(member),
             port: location.status.as_ref().map(|_| port()).map_err(String::clone),
@@ -108,11 +108,14 @@ impl MemberSurvey {
         &self,
         client: &Client,
         member: &Member,
-    ) -> Evidence<Metrics> {
+    ) -> MemberEvidence<MemberMetrics> {
         match self.listeners(client).await.take_first_page(member.id) {
-            Some(page) => {
-                Evidence::new(member.id, &display_name(member), Source::Metrics, Ok(page))
-            }
+            Some(page) => MemberEvidence::new(
+                member.id,
+                &display_name(member),
+                EvidenceSource::Metrics,
+                Ok(page),
+            ),
             None => self.probe(client, member).await.metrics().await,
         }
     }
@@ -126,7 +129,7 @@ impl Listeners {
         is_member: impl Fn(u64) -> bool,
     ) -> Self {
         let pages = join_all(urls.iter().map(async |url| {
-            let page = Metrics::fetch(&client.at(&url.address())).await?;
+            let page = MemberMetrics::fetch(&client.at(&url.address())).await?;
             let id = page.sender().filter(|id| is_member(*id));
             Ok::<_, String>((id.ok_or("its metrics belong to no member of this cluster")?, page))
         }));
@@ -149,14 +152,14 @@ impl Listeners {
     }
 
     /// Makes `probe` read its metrics from the member's listener, if it has one.
-    pub(crate) fn attach(&self, client: &Client, probe: Probe) -> Probe {
+    pub(crate) fn attach(&self, client: &Client, probe: MemberProbe) -> MemberProbe {
         match self.urls.get(&probe.id) {
-            Some(url) => Probe { metrics_port: Some(client.at(url)), ..probe },
-            None => Probe { listener_errors: self.errors.clone(), ..probe },
+            Some(url) => MemberProbe { metrics_port: Some(client.at(url)), ..probe },
+            None => MemberProbe { listener_errors: self.errors.clone(), ..probe },
         }
     }
 
-    fn take_first_page(&self, id: u64) -> Option<Metrics> {
+    fn take_first_page(&self, id: u64) -> Option<MemberMetrics> {
         self.first_pages.lock().expect("no panic while it is held").remove(&id)
     }
 }

@@ -11,7 +11,7 @@ use crate::base::release::Version;
 use crate::base::text::count;
 use crate::client::Client;
 use crate::client::members::reason;
-use crate::client::prometheus::{self, Filter, Histogram, Page};
+use crate::client::prometheus::{self, Histogram, LabelFilter, MetricsPage};
 
 pub(crate) const FSYNC: &str = "etcd_disk_wal_fsync_duration_seconds";
 const ACTIVE_PEERS: &str = "etcd_network_active_peers";
@@ -20,18 +20,18 @@ const START_TIME: &str = "process_start_time_seconds";
 
 /// One member's metrics.
 #[derive(Debug)]
-pub(crate) struct Metrics {
+pub(crate) struct MemberMetrics {
     read_at: Instant,
     pub(crate) text: String,
-    page: Page,
+    page: MetricsPage,
     /// The first page and its age. `None` if the second reading failed, or came after a restart.
-    earlier: Option<(Page, Duration)>,
+    earlier: Option<(MetricsPage, Duration)>,
 }
 
 /// What happened between two readings.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct Sample<'m> {
-    pages: [&'m Page; 2],
+    pages: [&'m MetricsPage; 2],
     pub(crate) seconds: f64,
 }
 
@@ -52,15 +52,15 @@ impl std::fmt::Display for Transfer {
     }
 }
 
-impl Reply for Metrics {
+impl Reply for MemberMetrics {
     fn sender(&self) -> Option<u64> {
         prometheus::member_id(&self.text)
     }
 }
 
-impl Metrics {
+impl MemberMetrics {
     pub(crate) fn new(text: String, read_at: Instant) -> Self {
-        Self { read_at, page: Page::parse(&text), text, earlier: None }
+        Self { read_at, page: MetricsPage::parse(&text), text, earlier: None }
     }
 
     /// Reads the page at the endpoint chosen with [`Client::at`], whichever member serves it.
@@ -140,7 +140,7 @@ impl Metrics {
         self.page.value(name)
     }
 
-    pub(crate) fn histogram(&self, name: &str, filter: Filter<'_>) -> Histogram {
+    pub(crate) fn histogram(&self, name: &str, filter: LabelFilter<'_>) -> Histogram {
         self.page.histogram(name, filter)
     }
 
@@ -166,16 +166,16 @@ impl Metrics {
 }
 
 impl Sample<'_> {
-    pub(crate) fn values(self, name: &str, filter: Filter<'_>) -> [f64; 2] {
+    pub(crate) fn values(self, name: &str, filter: LabelFilter<'_>) -> [f64; 2] {
         self.pages.map(|page| page.sum(name, filter))
     }
 
-    pub(crate) fn increase(self, name: &str, filter: Filter<'_>) -> u64 {
+    pub(crate) fn increase(self, name: &str, filter: LabelFilter<'_>) -> u64 {
         let [first, second] = self.values(name, filter);
         (second - first) as u64
     }
 
-    pub(crate) fn histogram(self, name: &str, filter: Filter<'_>) -> Histogram {
+    pub(crate) fn histogram(self, name: &str, filter: LabelFilter<'_>) -> Histogram {
         let [first, second] = self.pages.map(|page| page.histogram(name, filter));
         second.since(&first)
     }
@@ -202,11 +202,11 @@ impl Sample<'_> {
     }
 }
 
-fn has_link(page: &Page, peer: u64) -> bool {
+fn has_link(page: &MetricsPage, peer: u64) -> bool {
     page.sum(ACTIVE_PEERS, &[("Remote", &format!("{peer:x}"))]) > 0.0
 }
 
-fn sends_snapshot_to(page: &Page, peer: u64) -> bool {
+fn sends_snapshot_to(page: &MetricsPage, peer: u64) -> bool {
     page.sum(SNAPSHOTS_IN_FLIGHT, &[("To", &format!("{peer:x}"))]) > 0.0
 }
 

@@ -1,7 +1,8 @@
 //! Collects evidence from the members of a live cluster, for `status`, the doctor and every guard.
 //!
-//! A [`MemberSurvey`] finds the members, and gives a [`Probe`] for each. A probe returns
-//! [`Evidence`]: the reply of the member that was asked, or the [`Gap`] that explains its absence.
+//! A [`MemberSurvey`] finds the members, and gives a [`MemberProbe`] for each. A probe returns
+//! [`MemberEvidence`]: the reply of the member that was asked, or the [`EvidenceGap`] that explains
+//! its absence.
 //! A check that lacks evidence refuses, or adds its question to an [`Unchecked`].
 //! A [`MemberView`] gathers the status and the metrics of one member.
 //!
@@ -25,15 +26,15 @@ mod unchecked;
 
 pub(crate) use census::{Census, await_current, has_no_listener, is_from_only_voter};
 pub(crate) use debug_vars::{CATCH_UP_TIME, fetch_arguments, find_missing_entries, find_zombies};
-pub(crate) use evidence::{Evidence, Gap, Reply, Source};
-pub(crate) use links::{Election, Links, describe_broken_links};
+pub(crate) use evidence::{EvidenceGap, EvidenceSource, MemberEvidence, Reply};
+pub(crate) use links::{ElectionForecast, PeerLinks, describe_broken_links};
 pub(crate) use liveness::{Liveness, for_probes};
 pub(crate) use member_view::MemberView;
 pub(crate) use members::{Listeners, MemberSurvey};
-pub(crate) use metrics::{FSYNC, Metrics, Sample, Transfer};
-pub(crate) use overview::{Activity, Extent, Overview};
-pub(crate) use probe::Probe;
+pub(crate) use metrics::{FSYNC, MemberMetrics, Sample, Transfer};
+pub(crate) use overview::{ClusterOverview, MemberActivity, OverviewExtent};
+pub(crate) use probe::MemberProbe;
 pub(crate) use readiness::{Lag, Readiness, Replication};
-pub(crate) use roles::{Roles, Testimony};
+pub(crate) use roles::{RaftRoles, Testimony};
 pub(crate) use status::{alarmed, is_cut_off, lag};
 pub(crate) use unchecked::{METRICS_HINT, Unchecked};

@@ -4,7 +4,9 @@ use std::collections::BTreeMap;
 
 use futures_util::future::{join, join_all, join3};
 
-use super::{FSYNC, Liveness, MemberSurvey, MemberView, Metrics, Roles, Unchecked, alarmed, lag};
+use super::{
+    FSYNC, Liveness, MemberMetrics, MemberSurvey, MemberView, RaftRoles, Unchecked, alarmed, lag,
+};
 use crate::base::calendar::Timestamp;
 use crate::base::excerpt::Url;
 use crate::client::members::{Topology, header, is_outside, reason};
@@ -15,7 +17,7 @@ use crate::pb::etcdserverpb::StatusResponse;
 const ALARMS: [&str; 2] = ["CORRUPT", "NOSPACE"];
 
 #[derive(Debug)]
-pub(crate) struct Overview {
+pub(crate) struct ClusterOverview {
     pub(crate) time: Timestamp,
     pub(crate) cluster_id: u64,
     pub(crate) members: Vec<MemberView>,
@@ -27,14 +29,14 @@ pub(crate) struct Overview {
     pub(crate) foreign_endpoints: Vec<Url>,
     /// One error per unusable metrics URL.
     pub(crate) metrics_errors: Vec<String>,
-    pub(crate) roles: Roles,
+    pub(crate) roles: RaftRoles,
     /// By member ID. Empty if no probe was sent.
     liveness: BTreeMap<u64, Liveness>,
 }
 
 /// What an overview has besides the statuses.
 #[derive(Debug, Clone, Copy)]
-pub(crate) struct Extent {
+pub(crate) struct OverviewExtent {
     /// Without this, missing metrics are an error only if the status lacks the quota.
     pub(crate) metrics: bool,
     /// Each probe appends to the raft log.
@@ -43,18 +45,18 @@ pub(crate) struct Extent {
 
 /// What a member did between two overviews.
 #[derive(Debug, Default, serde::Serialize)]
-pub(crate) struct Activity {
+pub(crate) struct MemberActivity {
     pub(crate) writes_per_second: Option<f64>,
     pub(crate) reads_per_second: Option<f64>,
     pub(crate) watchers: Option<u64>,
     pub(crate) fsync_mean_seconds: Option<f64>,
 }
 
-impl Overview {
+impl ClusterOverview {
     /// Asks all members concurrently, so the silent ones cost one timeout of `client` in all.
     pub(crate) async fn take(
         client: &Client,
-        extent: Extent,
+        extent: OverviewExtent,
         metrics_urls: &[Url],
     ) -> Result<Self, Error> {
         let survey = &MemberSurvey::new(Topology::discover_quickly(client).await?, metrics_urls);
@@ -67,7 +69,7 @@ impl Overview {
         client: &Client,
         limited: &Client,
         survey: &MemberSurvey,
-        extent: Extent,
+        extent: OverviewExtent,
     ) -> Self {
         let topology = &survey.topology;
         let search = join_all(topology.members.iter().map(async |listed| {
@@ -84,7 +86,7 @@ impl Overview {
             join3(search, topology.strays(limited), survey.listeners(limited)).await;
         let is_outside = is_outside(members.iter().map(|member| &member.location));
         join_all(members.iter_mut().map(|member| member.refresh_status(client))).await;
-        let may_mislist = members.iter().filter_map(MemberView::status).any(Roles::may_mislist);
+        let may_mislist = members.iter().filter_map(MemberView::status).any(RaftRoles::may_mislist);
         // These come last. They would affect the response times, and a probe would look like lag.
         let probes = async {
             if extent.probes { survey.liveness(limited, client).await } else { BTreeMap::new() }
@@ -100,7 +102,7 @@ impl Overview {
         let (liveness, _) = join(probes, metrics).await;
         Self {
             liveness,
-            roles: Roles::decide(members.iter().map(MemberView::testimony)),
+            roles: RaftRoles::decide(members.iter().map(MemberView::testimony)),
             foreign_endpoints: strays.iter().map(Url::new).collect(),
             metrics_errors: listeners.errors.clone(),
             time: Timestamp::now(),
@@ -161,7 +163,7 @@ impl Overview {
         let names: Vec<_> = gaps.iter().map(|gap| gap.member.clone()).collect();
         let mut unchecked = Unchecked::default();
         if !gaps.is_empty() {
-            unchecked.add(Roles::question(&names), gaps);
+            unchecked.add(RaftRoles::question(&names), gaps);
         }
         for member in self.members.iter().filter(|it| it.answer.is_ok() && !it.is_learner) {
             if let Some(Liveness::Unknown(gap)) = self.liveness.get(&member.id) {
@@ -196,14 +198,14 @@ impl MemberView {
         quota_of(self.status()?, self.metrics().map_or("", |metrics| &metrics.text))
     }
 
-    pub(crate) fn activity(&self, earlier: Option<&Overview>) -> Activity {
+    pub(crate) fn activity(&self, earlier: Option<&ClusterOverview>) -> MemberActivity {
         let earlier = earlier.and_then(|overview| overview.member(self.id)?.metrics());
-        self.metrics().map(|latest| Activity::between(earlier, latest)).unwrap_or_default()
+        self.metrics().map(|latest| MemberActivity::between(earlier, latest)).unwrap_or_default()
     }
 }
 
-impl Activity {
-    fn between(earlier: Option<&Metrics>, latest: &Metrics) -> Self {
+impl MemberActivity {
+    fn between(earlier: Option<&MemberMetrics>, latest: &MemberMetrics) -> Self {
         let sample = earlier.and_then(|earlier| latest.since(earlier));
         let rate = |name: &str| {
             let sample = latest.value(name).and(sample)?;

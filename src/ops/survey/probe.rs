@@ -6,7 +6,7 @@ use futures_util::future::join_all;
 use serde::de::DeserializeOwned;
 use tokio::time::sleep;
 
-use super::{Evidence, Gap, Metrics, Reply, Source};
+use super::{EvidenceGap, EvidenceSource, MemberEvidence, MemberMetrics, Reply};
 use crate::client::members::{header, reason};
 use crate::client::{Client, Error};
 use crate::ops::hashing::hash_in_turn;
@@ -21,7 +21,7 @@ const ADDRESS_SAMPLES: usize = 8;
 
 /// The way to one member. Its requests have the timeout of the client that it was made with.
 #[derive(Debug, Clone)]
-pub(crate) struct Probe {
+pub(crate) struct MemberProbe {
     pub(crate) id: u64,
     /// What messages call the member.
     pub(crate) name: String,
@@ -41,7 +41,7 @@ pub(crate) struct Read {
     pub(crate) revision: Option<i64>,
 }
 
-impl Probe {
+impl MemberProbe {
     /// Returns the probe of a member that has answered at `endpoint`.
     pub(crate) fn new(client: &Client, id: u64, name: &str, endpoint: &str) -> Self {
         let port = client.at(endpoint);
@@ -54,33 +54,34 @@ impl Probe {
         }
     }
 
-    pub(crate) fn gap(&self, source: Source, reason: impl Into<String>) -> Gap {
-        Gap { member: self.name.clone(), source, reason: reason.into() }
+    pub(crate) fn gap(&self, source: EvidenceSource, reason: impl Into<String>) -> EvidenceGap {
+        EvidenceGap { member: self.name.clone(), source, reason: reason.into() }
     }
 
-    pub(crate) async fn status(&self) -> Evidence<StatusResponse> {
-        self.ask(Source::Status, fetch_status).await
+    pub(crate) async fn status(&self) -> MemberEvidence<StatusResponse> {
+        self.ask(EvidenceSource::Status, fetch_status).await
     }
 
-    /// Like [`Probe::status`], but fails if the endpoint passes single requests to other members.
+    /// Like [`MemberProbe::status`], but fails if the endpoint passes single requests to other
+    /// members.
     ///
     /// Only then does the evidence also apply to a call whose reply names no member, such as a
     /// snapshot or a defragmentation.
-    pub(crate) async fn exclusive_status(&self) -> Evidence<StatusResponse> {
+    pub(crate) async fn exclusive_status(&self) -> MemberEvidence<StatusResponse> {
         let Ok(port) = &self.port else { return self.status().await };
         let replies = join_all((0..ADDRESS_SAMPLES).map(|_| fetch_status(port))).await;
         let (source, reply) = match replies.into_iter().collect::<Result<Vec<_>, _>>() {
             Ok(mut replies) => {
                 let other = replies.iter().position(|reply| reply.sender() != Some(self.id));
-                (Source::Address, Ok(replies.swap_remove(other.unwrap_or(0))))
+                (EvidenceSource::Address, Ok(replies.swap_remove(other.unwrap_or(0))))
             }
-            Err(reason) => (Source::Status, Err(reason)),
+            Err(reason) => (EvidenceSource::Status, Err(reason)),
         };
-        Evidence::new(self.id, &self.name, source, reply)
+        MemberEvidence::new(self.id, &self.name, source, reply)
     }
 
     /// Makes a linearizable read, which proves that the member has every committed entry.
-    pub(crate) async fn read(&self) -> Evidence<Read> {
+    pub(crate) async fn read(&self) -> MemberEvidence<Read> {
         let read = async |port: &Client| {
             let (_, header) = port.read_linearizably().await.map_err(|error| reason(&error))?;
             let sender = match header {
@@ -90,38 +91,45 @@ impl Probe {
             };
             Ok(Read { sender: Some(sender), revision: header.map(|header| header.revision) })
         };
-        self.ask(Source::Read, read).await
+        self.ask(EvidenceSource::Read, read).await
     }
 
-    pub(crate) async fn member_list(&self, linearizable: bool) -> Evidence<MemberListResponse> {
+    pub(crate) async fn member_list(
+        &self,
+        linearizable: bool,
+    ) -> MemberEvidence<MemberListResponse> {
         let list = async |port: &Client| {
             let list = port.member_list(MemberListRequest { linearizable }).await;
             list.map_err(|error| reason(&error))
         };
-        self.ask(Source::MemberList, list).await
+        self.ask(EvidenceSource::MemberList, list).await
     }
 
     /// Returns the hash of the member's keys at `revision` (0 = latest).
     ///
     /// A hash is too expensive to repeat until a load balancer picks the right member.
-    pub(crate) async fn hash(&self, revision: i64) -> Result<Evidence<HashKvResponse>, Error> {
+    pub(crate) async fn hash(
+        &self,
+        revision: i64,
+    ) -> Result<MemberEvidence<HashKvResponse>, Error> {
         Ok(match &self.port {
             Ok(port) => {
                 let reply = hash_in_turn(port, revision).await?;
-                Evidence::new(self.id, &self.name, Source::Hash, Ok(reply))
+                MemberEvidence::new(self.id, &self.name, EvidenceSource::Hash, Ok(reply))
             }
-            Err(why) => Evidence::Missing(self.gap(Source::Status, why)),
+            Err(why) => MemberEvidence::Missing(self.gap(EvidenceSource::Status, why)),
         })
     }
 
-    pub(crate) async fn metrics(&self) -> Evidence<Metrics> {
+    pub(crate) async fn metrics(&self) -> MemberEvidence<MemberMetrics> {
         let mut evidence = match (&self.metrics_port, &self.port) {
             (Some(port), _) | (None, Ok(port)) => {
-                self.repeat(Source::Metrics, async || Metrics::fetch(port).await).await
+                self.repeat(EvidenceSource::Metrics, async || MemberMetrics::fetch(port).await)
+                    .await
             }
-            (None, Err(why)) => Evidence::Missing(self.gap(Source::Status, why)),
+            (None, Err(why)) => MemberEvidence::Missing(self.gap(EvidenceSource::Status, why)),
         };
-        if let Evidence::Missing(gap) = &mut evidence {
+        if let MemberEvidence::Missing(gap) = &mut evidence {
             for error in &self.listener_errors {
                 gap.reason += &format!("; {error}");
             }
@@ -133,31 +141,31 @@ impl Probe {
     pub(super) async fn debug_vars<T: Reply + DeserializeOwned>(
         &self,
         subject: &str,
-    ) -> Evidence<T> {
+    ) -> MemberEvidence<T> {
         let fetch = async |port: &Client| {
             let page = port.http_page("/debug/vars").await.map_err(|error| reason(&error))?;
             // The parser's message could quote the page.
             serde_json::from_str(&page).map_err(|_| format!("/debug/vars has no {subject}"))
         };
-        self.ask(Source::DebugVars, fetch).await
+        self.ask(EvidenceSource::DebugVars, fetch).await
     }
 
     async fn ask<T: Reply>(
         &self,
-        source: Source,
+        source: EvidenceSource,
         request: impl AsyncFn(&Client) -> Result<T, String>,
-    ) -> Evidence<T> {
+    ) -> MemberEvidence<T> {
         match &self.port {
             Ok(port) => self.repeat(source, async || request(port).await).await,
-            Err(why) => Evidence::Missing(self.gap(Source::Status, why)),
+            Err(why) => MemberEvidence::Missing(self.gap(EvidenceSource::Status, why)),
         }
     }
 
     async fn repeat<T: Reply>(
         &self,
-        source: Source,
+        source: EvidenceSource,
         request: impl AsyncFn() -> Result<T, String>,
-    ) -> Evidence<T> {
+    ) -> MemberEvidence<T> {
         let mut reply = request().await;
         for attempt in 1..MAX_ATTEMPTS {
             match reply.as_ref().map(Reply::sender) {
@@ -166,7 +174,7 @@ impl Probe {
             }
             reply = request().await;
         }
-        Evidence::new(self.id, &self.name, source, reply)
+        MemberEvidence::new(self.id, &self.name, source, reply)
     }
 }
 

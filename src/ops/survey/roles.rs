@@ -1,6 +1,6 @@
 //! Decides who leads and who votes.
 
-use super::Metrics;
+use super::MemberMetrics;
 use crate::base::release::Version;
 use crate::base::release::patches::UPDATE_KEEPS_LEARNER;
 use crate::pb::etcdserverpb::StatusResponse;
@@ -10,11 +10,11 @@ pub(crate) struct Testimony<'a> {
     pub(crate) id: u64,
     pub(crate) is_listed_as_learner: bool,
     pub(crate) status: Option<&'a StatusResponse>,
-    pub(crate) metrics: Option<&'a Metrics>,
+    pub(crate) metrics: Option<&'a MemberMetrics>,
 }
 
 #[derive(Debug, Default)]
-pub(crate) struct Roles {
+pub(crate) struct RaftRoles {
     /// The newest term in which a voter reports a leader, and that leader's ID.
     pub(crate) leader: Option<(u64, u64)>,
     pub(crate) voters: Vec<u64>,
@@ -26,8 +26,8 @@ pub(crate) struct Roles {
     pub(crate) has_answering_voter: bool,
 }
 
-impl Roles {
-    /// Continues a sentence about a member in [`Roles::mislisted`].
+impl RaftRoles {
+    /// Continues a sentence about a member in [`RaftRoles::mislisted`].
     pub(crate) const MISLISTED: &str =
         "is listed as a voter, but reports that it is a learner, so it does not vote";
 
@@ -63,7 +63,7 @@ impl Roles {
         roles
     }
 
-    /// Words the question about members in [`Roles::unverified`].
+    /// Words the question about members in [`RaftRoles::unverified`].
     pub(crate) fn question(names: &[String]) -> String {
         format!("whether `member update` has left {} a learner", names.join(" or "))
     }

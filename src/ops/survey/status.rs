@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use crate::client::members::Location;
+use crate::client::members::LocatedMember;
 use crate::client::{Cause, Client};
 use crate::pb::etcdserverpb::StatusResponse;
 
@@ -11,7 +11,7 @@ const LEADER_PROBE_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// Returns whether a member without a status runs, but has no leader. Such a member does not accept
 /// a new login token.
-pub(crate) async fn is_cut_off(client: &Client, location: &Location) -> bool {
+pub(crate) async fn is_cut_off(client: &Client, location: &LocatedMember) -> bool {
     location.status.is_err()
         && !matches!(location.cause, Some(Cause::Silent(_) | Cause::ConnectTimedOut(_)))
         && !location.endpoint.is_empty()

@@ -1,6 +1,6 @@
 //! Collects the questions that a check could not answer, and words them as one line.
 
-use super::{Gap, Source};
+use super::{EvidenceGap, EvidenceSource};
 
 pub(crate) const METRICS_HINT: &str =
     "if etcd has --listen-metrics-urls, pass those URLs with --metrics-urls";
@@ -9,13 +9,17 @@ pub(crate) const METRICS_HINT: &str =
 #[derive(Debug, Default)]
 pub(crate) struct Unchecked {
     questions: Vec<String>,
-    gaps: Vec<Gap>,
+    gaps: Vec<EvidenceGap>,
     alternatives: Vec<&'static str>,
 }
 
 impl Unchecked {
     /// `question` continues "not checked:", as in "whether m2 votes".
-    pub(crate) fn add(&mut self, question: impl Into<String>, gaps: impl IntoIterator<Item = Gap>) {
+    pub(crate) fn add(
+        &mut self,
+        question: impl Into<String>,
+        gaps: impl IntoIterator<Item = EvidenceGap>,
+    ) {
         self.questions.push(question.into());
         for gap in gaps {
             push_new(&mut self.gaps, gap);
@@ -32,7 +36,7 @@ impl Unchecked {
         if self.questions.is_empty() {
             return None;
         }
-        let mut merged: Vec<Gap> = Vec::new();
+        let mut merged: Vec<EvidenceGap> = Vec::new();
         let mut remedies = Vec::new();
         for gap in &self.gaps {
             match merged.iter_mut().find(|it| it.source == gap.source && it.reason == gap.reason) {
@@ -42,21 +46,23 @@ impl Unchecked {
             push_new(&mut remedies, remedy(gap.source));
         }
         remedies.extend(&self.alternatives);
-        let reasons: Vec<_> = merged.iter().map(Gap::to_string).collect();
+        let reasons: Vec<_> = merged.iter().map(EvidenceGap::to_string).collect();
         let questions = self.questions.join(", and ");
         Some(format!("{questions} ({}); {}", reasons.join("; "), remedies.join("; ")))
     }
 }
 
-fn remedy(source: Source) -> &'static str {
+fn remedy(source: EvidenceSource) -> &'static str {
     match source {
-        Source::Metrics | Source::DebugVars => METRICS_HINT,
-        Source::Status | Source::Address => {
+        EvidenceSource::Metrics | EvidenceSource::DebugVars => METRICS_HINT,
+        EvidenceSource::Status | EvidenceSource::Address => {
             "list each running member's own client URL in --endpoints"
         }
-        Source::Read | Source::Raft | Source::MemberList | Source::Hash | Source::Link => {
-            "run `ekctl doctor`"
-        }
+        EvidenceSource::Read
+        | EvidenceSource::Raft
+        | EvidenceSource::MemberList
+        | EvidenceSource::Hash
+        | EvidenceSource::Link => "run `ekctl doctor`",
     }
 }
 

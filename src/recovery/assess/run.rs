@@ -6,14 +6,14 @@ use std::path::Path;
 use crate::base::disk::Image;
 use crate::inspect::Opening;
 use crate::inspect::verify::{
-    As, Cause, DatabaseFacts, Examination, Finding, Kind, MatchWal, Place, Report, Severity,
+    As, DatabaseFacts, Examination, Finding, FindingCause, Kind, MatchWal, Place, Report, Severity,
     VerifyError, examine,
 };
-use crate::recovery::database::{Distrust, Reach, examine_last_commit};
+use crate::recovery::database::{DatabaseDistrust, RootReach, examine_last_commit};
 use crate::recovery::matching::check_and_match;
-use crate::recovery::sources::Sources;
+use crate::recovery::sources::CombinedSources;
 use crate::recovery::timeline::{Journal, solve};
-use crate::recovery::{Error, Input};
+use crate::recovery::{Error, RecoveryInput};
 
 /// The number of differences from the WAL that are listed. The rest are only counted.
 const MAX_LISTED: usize = 20;
@@ -42,12 +42,12 @@ pub fn verify(
     wal: Option<&Path>,
     opening: &Opening,
 ) -> Result<Report, VerifyError> {
-    Ok(assess(Input { path, wal_dir: wal, opening }, taken_for, Depth::Full)?.report)
+    Ok(assess(RecoveryInput { path, wal_dir: wal, opening }, taken_for, Depth::Full)?.report)
 }
 
 /// Assesses a data directory or a file. `taken_for` overrides the detected kind of a file.
 pub(crate) fn assess(
-    input: Input<'_>,
+    input: RecoveryInput<'_>,
     taken_for: Option<As>,
     depth: Depth,
 ) -> Result<Examination, VerifyError> {
@@ -66,17 +66,17 @@ pub(crate) fn assess(
             faults = check_last_commit(image, facts, wal_end);
         },
     )?;
-    if result.report.has(&Cause::UnknownVersion) {
+    if result.report.has(&FindingCause::UnknownVersion) {
         return Ok(result);
     }
     result.matches_wal &= faults.is_empty();
     for finding in faults {
         // A row that does not decode has a more precise finding.
-        if finding.cause == Cause::StaleRoot || result.report.verdict() < Severity::Damaged {
+        if finding.cause == FindingCause::StaleRoot || result.report.verdict() < Severity::Damaged {
             result.report.findings.push(finding);
         }
     }
-    let is_zeroed = |cause: &Cause| matches!(cause, Cause::ZeroedValue(_));
+    let is_zeroed = |cause: &FindingCause| matches!(cause, FindingCause::ZeroedValue(_));
     let is_settled = result.report.findings.iter().any(|Finding { severity, cause, .. }| {
         *severity >= Severity::Unread && !is_zeroed(cause) && !cause.is_doubt()
     });
@@ -89,15 +89,15 @@ pub(crate) fn assess(
 /// Adds the differences between the database and the WAL of a data directory.
 ///
 /// Returns whether the database may lack logged writes.
-pub(crate) fn compare_with_wal(input: Input<'_>, report: &mut Report) -> bool {
-    if report.kind != Kind::DataDir || report.has(&Cause::UnknownVersion) {
+pub(crate) fn compare_with_wal(input: RecoveryInput<'_>, report: &mut Report) -> bool {
+    if report.kind != Kind::DataDir || report.has(&FindingCause::UnknownVersion) {
         return false;
     }
     replay(input, report).unwrap_or_else(|error| {
         let what = format!("the WAL could not be replayed for a comparison: {error}");
         report.findings.push(finding(
             Severity::Unread,
-            Cause::DiffersFromWal,
+            FindingCause::DiffersFromWal,
             input.path,
             None,
             what,
@@ -108,7 +108,7 @@ pub(crate) fn compare_with_wal(input: Input<'_>, report: &mut Report) -> bool {
 
 fn finding(
     severity: Severity,
-    cause: Cause,
+    cause: FindingCause,
     file: &Path,
     byte: Option<u64>,
     what: String,
@@ -124,7 +124,7 @@ fn check_last_commit(
     if !facts.exact {
         return Vec::new();
     }
-    let reach = Reach {
+    let reach = RootReach {
         revision: facts.last_revision.unwrap_or(1),
         rows: facts.revisions,
         pages: facts.pages_in_use,
@@ -136,20 +136,20 @@ fn check_last_commit(
 }
 
 /// Reads the input as salvage does, and adds every difference between the database and the WAL.
-fn replay(input: Input<'_>, report: &mut Report) -> Result<bool, Error> {
-    Sources::open(input, &[], Distrust::None, None, |sources| {
+fn replay(input: RecoveryInput<'_>, report: &mut Report) -> Result<bool, Error> {
+    CombinedSources::open(input, &[], DatabaseDistrust::None, None, |sources| {
         let journal = Journal::read(&sources, &input.opening.temporary, None)?;
         let timeline = solve(&journal)?;
-        if report.causes().any(|cause| matches!(cause, Cause::ZeroedValue(_))) {
+        if report.causes().any(|cause| matches!(cause, FindingCause::ZeroedValue(_))) {
             // A checksummed entry with the same zeros shows that a client wrote them.
             let rows = sources.table.rows.iter().zip(&timeline.replay.findings.confirmed);
             let logged: BTreeSet<_> = rows
                 .filter(|(_, is_confirmed)| **is_confirmed)
                 .map(|(row, _)| row.revision())
                 .collect();
-            report
-                .findings
-                .retain(|it| !matches!(&it.cause, Cause::ZeroedValue(at) if logged.contains(at)));
+            report.findings.retain(
+                |it| !matches!(&it.cause, FindingCause::ZeroedValue(at) if logged.contains(at)),
+            );
         }
         let file = sources.table.files[0].path();
         // `source` also compares a database with harmless damage.
@@ -157,7 +157,9 @@ fn replay(input: Input<'_>, report: &mut Report) -> Result<bool, Error> {
             finding.severity == Severity::Damaged
                 && matches!(
                     finding.cause,
-                    Cause::Structure(_) | Cause::Undecodable(_) | Cause::Inconsistent(_)
+                    FindingCause::Structure(_)
+                        | FindingCause::Undecodable(_)
+                        | FindingCause::Inconsistent(_)
                 )
         });
         let mut add = |cause, byte, what| {
@@ -165,17 +167,25 @@ fn replay(input: Input<'_>, report: &mut Report) -> Result<bool, Error> {
         };
         let mut differences = timeline.differences()?;
         if sources.damaged && !is_explained && differences.is_empty() {
-            add(Cause::Other, None, "the database holds rows that etcd cannot have written".into());
+            add(
+                FindingCause::Other,
+                None,
+                "the database holds rows that etcd cannot have written".into(),
+            );
         }
         let more = differences.split_off(differences.len().min(MAX_LISTED)).len();
         for (byte, what) in differences {
-            add(Cause::DiffersFromWal, byte, what);
+            add(FindingCause::DiffersFromWal, byte, what);
         }
         if more > 0 {
-            add(Cause::DiffersFromWal, None, format!("{more} more differences from the WAL"));
+            add(
+                FindingCause::DiffersFromWal,
+                None,
+                format!("{more} more differences from the WAL"),
+            );
         }
         if let Some(what) = timeline.limit_reached() {
-            let doubt = finding(Severity::Unread, Cause::DiffersFromWal, file, None, what);
+            let doubt = finding(Severity::Unread, FindingCause::DiffersFromWal, file, None, what);
             report.findings.push(doubt);
         }
         Ok(timeline.may_lack_writes())

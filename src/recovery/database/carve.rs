@@ -7,7 +7,7 @@ use prost::encoding::decode_varint;
 use crate::base::disk::Fields;
 use crate::format::bolt::{Page, PageHeader, Pgid, Root};
 use crate::format::mvcc::{KeyValue, Revision, RowKey};
-use crate::recovery::rows::{Row, Source};
+use crate::recovery::rows::{Row, RowSource};
 
 /// Visits the rows of bucket `key` in `bytes`, which start at file offset `offset`.
 pub(super) fn rows(bytes: &[u8], offset: u64, mut visit: impl FnMut(Row)) {
@@ -40,7 +40,7 @@ fn row_at(bytes: &[u8], offset: u64) -> Option<Row> {
     // A put repeats its revision in the value, so it survives a corrupt row key.
     let main = if tombstone { main.cast_signed() } else { KeyValue::decode(value).ok()?.modified };
     let key = RowKey { revision: Revision::new(main, sub.into()), tombstone };
-    Row::validate(key, value, offset + start as u64, Source::DamagedPage)
+    Row::validate(key, value, offset + start as u64, RowSource::DamagedPage)
 }
 
 /// Returns the `KeyValue` at the start of `bytes`. etcd writes its fields in order, and the next

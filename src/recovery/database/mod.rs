@@ -14,7 +14,7 @@ mod roots;
 mod stale;
 mod tree;
 
-pub(super) use read::{Database, Distrust, MAX_TREES, read_intact};
+pub(super) use read::{DatabaseDistrust, MAX_TREES, RecoveredDatabase, read_intact};
 pub(crate) use roots::{read_buckets, read_opened_buckets};
-pub(super) use stale::{Reach, examine_last_commit};
-pub(super) use tree::{Loss, Tree};
+pub(super) use stale::{RootReach, examine_last_commit};
+pub(super) use tree::{LostPages, RecoveredTree};

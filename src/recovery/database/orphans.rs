@@ -5,7 +5,7 @@ use super::pages::Pages;
 use super::tree::leaf_rows;
 use crate::format::bolt::{Metas, Pgid};
 use crate::format::mvcc::Revision;
-use crate::recovery::rows::{Row, START, Source};
+use crate::recovery::rows::{Row, RowSource, START};
 use crate::recovery::span::{Span, union};
 
 /// The number of consecutive pages that are searched for rows at once.
@@ -102,7 +102,7 @@ impl<'p, 'i> Scan<'p, 'i> {
             return None;
         }
         let mut leaf = Vec::new();
-        leaf_rows(&page, Source::OrphanPage, START, &mut leaf)?;
+        leaf_rows(&page, RowSource::OrphanPage, START, &mut leaf)?;
         let is_doubted = leaf.first().is_some_and(|row| row.copy_in(doubted).is_some());
         if !is_doubted {
             self.firsts.extend(leaf.first().map(Row::revision));
@@ -169,7 +169,7 @@ impl<'p, 'i> Scan<'p, 'i> {
             let revision = row.revision();
             let spanning = self.firsts.partition_point(|first| *first <= revision)
                 - self.lasts.partition_point(|last| *last < revision);
-            let holding = copies.iter().filter(|row| row.source == Source::OrphanPage).count();
+            let holding = copies.iter().filter(|row| row.source == RowSource::OrphanPage).count();
             if holding == spanning {
                 current.push(row);
             } else if holding > 0 {

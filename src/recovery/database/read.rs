@@ -8,12 +8,12 @@ use super::orphans::Orphans;
 use super::pages::Pages;
 use super::roots::{Commit, orphaned_commits, read_commits};
 use super::stale::newest_revision;
-use super::tree::{Loss, Tree, Walk};
+use super::tree::{LostPages, RecoveredTree, Walk};
 use crate::base::disk::Image;
 use crate::format::mvcc::Revision;
 use crate::format::schema::Bucket;
 use crate::recovery::buckets::Buckets;
-use crate::recovery::rows::{END, Row, Source, merge};
+use crate::recovery::rows::{END, Row, RowSource, merge};
 use crate::recovery::span::Span;
 
 /// The most trees that one file contributes.
@@ -21,7 +21,7 @@ pub(in crate::recovery) const MAX_TREES: usize = 3;
 
 /// What is not trusted in a database. The leaves of a distrusted tree count only as free pages.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(in crate::recovery) enum Distrust {
+pub(in crate::recovery) enum DatabaseDistrust {
     None,
     /// The trees that are damaged, or that are not from the last commit.
     Damaged,
@@ -33,15 +33,15 @@ pub(in crate::recovery) enum Distrust {
 }
 
 /// Everything that is readable in one database file.
-pub(in crate::recovery) struct Database {
+pub(in crate::recovery) struct RecoveredDatabase {
     /// In revision order.
     pub(in crate::recovery) rows: Vec<Row>,
     /// Newest first. An undamaged file has one.
-    pub(in crate::recovery) trees: Vec<Tree>,
+    pub(in crate::recovery) trees: Vec<RecoveredTree>,
     /// The newest readable content of each bucket.
     pub(in crate::recovery) buckets: Buckets,
     /// What the newest tree has lost.
-    pub(in crate::recovery) losses: Vec<Loss>,
+    pub(in crate::recovery) losses: Vec<LostPages>,
     /// Compacted rows that free pages still hold. They show how old the free pages are.
     pub(in crate::recovery) free_rows: Vec<Row>,
     /// The revisions that orphaned leaves span. Compaction has removed the rows that they lack.
@@ -51,7 +51,7 @@ pub(in crate::recovery) struct Database {
     pub(in crate::recovery) damaged: bool,
 }
 
-impl Database {
+impl RecoveredDatabase {
     /// Returns a database of which nothing is usable.
     pub(in crate::recovery) fn lost() -> Self {
         let mut buckets = Buckets::default();
@@ -64,15 +64,15 @@ impl Database {
     pub(in crate::recovery) fn read(
         image: &dyn Image,
         wal_end: Option<u64>,
-        distrust: Distrust,
+        distrust: DatabaseDistrust,
     ) -> Self {
         let pages = Pages::open(image).with_wal_end(wal_end);
         let (mut walks, buckets) = walk_commits(&pages);
         for walk in &mut walks {
             match distrust {
-                Distrust::Damaged if !walk.tree.is_intact => walk.discard(),
-                Distrust::All | Distrust::Rows => walk.discard(),
-                Distrust::Compaction => walk.doubt_compacted_revisions(),
+                DatabaseDistrust::Damaged if !walk.tree.is_intact => walk.discard(),
+                DatabaseDistrust::All | DatabaseDistrust::Rows => walk.discard(),
+                DatabaseDistrust::Compaction => walk.doubt_compacted_revisions(),
                 _ => {}
             }
         }
@@ -93,12 +93,12 @@ impl Database {
             }
         } else {
             found.buckets.damaged.extend(Bucket::ALL);
-            found.losses.push(Loss::ALL);
+            found.losses.push(LostPages::ALL);
             holes.insert(Revision::new(1, 0)..END);
         }
         let mut used = vec![false; pages.count() as usize];
         for (number, mut walk) in walks.into_iter().enumerate() {
-            let source = if number == 0 { Source::Tree } else { Source::OlderTree };
+            let source = if number == 0 { RowSource::Tree } else { RowSource::OlderTree };
             for row in &mut walk.rows {
                 row.source = source;
                 row.trees = 1 << number;
@@ -107,8 +107,9 @@ impl Database {
             used.iter_mut().zip(walk.used).for_each(|(used, now)| *used |= now);
             found.trees.push(walk.tree);
         }
-        if !holes.is_empty() && distrust != Distrust::Rows {
-            let doubted = if distrust == Distrust::Compaction { &found.rows[..] } else { &[] };
+        if !holes.is_empty() && distrust != DatabaseDistrust::Rows {
+            let doubted =
+                if distrust == DatabaseDistrust::Compaction { &found.rows[..] } else { &[] };
             found.add_orphans(Orphans::scan(&pages, &used, doubted), &holes);
         }
         found
@@ -160,8 +161,9 @@ impl Database {
     }
 }
 
-/// Returns the rows and the tree of the last commit, unless [`Database::read`] would find damage.
-pub(in crate::recovery) fn read_intact(image: &dyn Image) -> Option<(Vec<Row>, Tree)> {
+/// Returns the rows and the tree of the last commit, unless [`RecoveredDatabase::read`] would find
+/// damage.
+pub(in crate::recovery) fn read_intact(image: &dyn Image) -> Option<(Vec<Row>, RecoveredTree)> {
     let pages = Pages::open(image);
     let last = Commit::read(&pages, *pages.meta_roots.first()?);
     let Walk { rows, tree, .. } = Walk::read(&pages, &last, &Buckets::default(), false)?;

@@ -13,16 +13,16 @@ use crate::base::disk::Image;
 use crate::format::bolt::{Page, Pgid, Root};
 use crate::format::mvcc::{Revision, RowKey};
 use crate::format::schema::Bucket;
-use crate::inspect::verify::Cause;
+use crate::inspect::verify::FindingCause;
 use crate::recovery::buckets::Buckets;
-use crate::recovery::rows::{Row, START, Source};
+use crate::recovery::rows::{Row, RowSource, START};
 
 /// An interrupted commit can leave this many later revisions in a small database.
 const MIN_LATER_REVISIONS: u64 = 64;
 
 /// What a walk from the root reached.
 #[derive(Clone, Copy)]
-pub(in crate::recovery) struct Reach {
+pub(in crate::recovery) struct RootReach {
     /// The revision of the last row, or 1.
     pub(in crate::recovery) revision: i64,
     pub(in crate::recovery) rows: u64,
@@ -42,9 +42,9 @@ pub(super) enum RootState {
 /// the description of each fault. `wal_end` is the index of the last entry in the member's WAL.
 pub(in crate::recovery) fn examine_last_commit(
     image: &dyn Image,
-    reach: Reach,
+    reach: RootReach,
     wal_end: Option<u64>,
-) -> Vec<(Cause, Option<u64>, String)> {
+) -> Vec<(FindingCause, Option<u64>, String)> {
     let pages = Pages::open(image).with_wal_end(wal_end);
     let Some(root) = pages.meta_roots.first() else { return Vec::new() };
     let commit = Commit::read(&pages, *root);
@@ -55,13 +55,13 @@ pub(in crate::recovery) fn examine_last_commit(
         if commit.buckets.contains_key(&bucket) && !commit.copy_bucket(&pages, bucket, &mut buckets)
         {
             let what = format!("bucket {} has a row that etcd does not write", bucket.name());
-            faults.push((Cause::Inconsistent(bucket), None, what));
+            faults.push((FindingCause::Inconsistent(bucket), None, what));
         }
     }
     if let RootState::Stale(reason) = root_state(&pages, &commit, &buckets, reach) {
         let byte = key_root(&pages, &commit).map(|page| page.offset());
         let what = format!("the root page of bucket key is outdated, so rows are hidden: {reason}");
-        faults.push((Cause::StaleRoot, byte, what));
+        faults.push((FindingCause::StaleRoot, byte, what));
     }
     faults
 }
@@ -71,7 +71,7 @@ pub(super) fn root_state<'i>(
     pages: &Pages<'i>,
     commit: &Commit<'i>,
     buckets: &Buckets,
-    reach: Reach,
+    reach: RootReach,
 ) -> RootState {
     let Some(root) = key_root(pages, commit) else { return RootState::Unknown };
     match lacks_newest_rows(pages, &root, buckets, reach, commit.is_last) {
@@ -103,7 +103,7 @@ pub(super) fn may_be_subtree(
     pages: &Pages<'_>,
     root: &Root<'_>,
     rows: &[Row],
-    reach: Reach,
+    reach: RootReach,
     state: &RootState,
     signs: Signs,
 ) -> bool {
@@ -156,7 +156,7 @@ fn lacks_newest_rows(
     pages: &Pages<'_>,
     root: &Page<'_>,
     buckets: &Buckets,
-    reach: Reach,
+    reach: RootReach,
     is_last: bool,
 ) -> Option<String> {
     let last = reach.revision;
@@ -313,7 +313,7 @@ fn newest_row(pages: &Pages<'_>, lowest: i64, is_wanted: impl Fn(&Row) -> bool) 
     for page in pages.all().filter(Page::is_leaf) {
         let last = row_at(&page, page.count().saturating_sub(1));
         if last.is_some_and(|last| Some(last.main) > newest && last.main >= lowest)
-            && leaf_rows(&page, Source::OrphanPage, START, &mut rows).is_some()
+            && leaf_rows(&page, RowSource::OrphanPage, START, &mut rows).is_some()
         {
             let wanted = rows.iter().filter(|row| is_wanted(row));
             newest = newest.max(wanted.map(|row| row.main).max());
@@ -377,7 +377,7 @@ fn last_revision(pages: &Pages<'_>, root: Pgid) -> Option<i64> {
     let last_child = |page: &Page<'_>| pages.child(page, page.count().checked_sub(1)?);
     let leaf = successors(pages.get(root), last_child).take(MAX_DEPTH).find(Page::is_leaf)?;
     let mut rows = Vec::new();
-    leaf_rows(&leaf, Source::Tree, START, &mut rows)?;
+    leaf_rows(&leaf, RowSource::Tree, START, &mut rows)?;
     rows.last().map(|row| row.main)
 }
 

@@ -6,17 +6,17 @@ use rangemap::RangeSet;
 
 use super::pages::{Pages, Step};
 use super::roots::Commit;
-use super::stale::{Reach, RootState, Signs, may_be_subtree, root_state};
+use super::stale::{RootReach, RootState, Signs, may_be_subtree, root_state};
 use crate::format::bolt::{Page, Root};
 use crate::format::mvcc::{Revision, RowKey};
 use crate::format::schema::Bucket;
 use crate::recovery::buckets::Buckets;
-use crate::recovery::rows::{END, Row, START, Source, gaps};
+use crate::recovery::rows::{END, Row, RowSource, START, gaps};
 use crate::recovery::span::{Span, union};
 
 /// What one commit of a database says about the cluster. Its rows are in the shared table.
 #[derive(Debug)]
-pub(in crate::recovery) struct Tree {
+pub(in crate::recovery) struct RecoveredTree {
     pub(in crate::recovery) buckets: Buckets,
     /// The last WAL entry that the commit reflects.
     pub(in crate::recovery) index: Option<u64>,
@@ -38,7 +38,7 @@ pub(in crate::recovery) struct Tree {
     pub(in crate::recovery) file: u8,
 }
 
-impl Tree {
+impl RecoveredTree {
     pub(in crate::recovery) fn covers(&self, revision: i64) -> bool {
         Span::one(revision).parts_of(&self.lost).next().is_none()
     }
@@ -53,7 +53,7 @@ impl Tree {
 
 /// Adjacent pages that a tree has lost.
 #[derive(Debug)]
-pub(in crate::recovery) struct Loss {
+pub(in crate::recovery) struct LostPages {
     pub(in crate::recovery) rows: Range<Revision>,
     /// The number of leaves that are gone, if it is known.
     pub(in crate::recovery) leaves: Option<u64>,
@@ -61,17 +61,17 @@ pub(in crate::recovery) struct Loss {
     pub(in crate::recovery) estimate: Option<u64>,
 }
 
-impl Loss {
+impl LostPages {
     pub(super) const ALL: Self = Self { rows: START..END, leaves: None, estimate: None };
 }
 
 /// A tree with its rows.
 pub(super) struct Walk {
-    pub(super) tree: Tree,
+    pub(super) tree: RecoveredTree,
     pub(super) rows: Vec<Row>,
     /// The ranges whose true set of rows is unknown.
     pub(super) holes: RangeSet<Revision>,
-    pub(super) losses: Vec<Loss>,
+    pub(super) losses: Vec<LostPages>,
     /// This is the last commit of the file.
     pub(super) is_last: bool,
     pub(super) damaged: bool,
@@ -137,7 +137,7 @@ impl Walk {
             meta.consistent_index
         };
         let damaged = commit.damaged || !buckets.damaged.is_empty() || !holes.is_empty();
-        let tree = Tree {
+        let tree = RecoveredTree {
             buckets,
             index,
             revision: if is_open_ended { Span::at_least(last) } else { Span::one(last) },
@@ -161,7 +161,7 @@ impl Walk {
     pub(super) fn discard(&mut self) {
         self.rows = Vec::new();
         self.holes.insert(START..END);
-        self.losses = vec![Loss::ALL];
+        self.losses = vec![LostPages::ALL];
         self.used.fill(false);
         self.damaged = true;
         self.tree.revision = Span::at_least(self.tree.buckets.compacted().max(1));
@@ -175,7 +175,7 @@ impl Walk {
         self.tree.lost = union(self.tree.lost.iter().copied().chain([Span::overlapping(&rows)]));
         self.holes.insert(rows.clone());
         self.losses.retain(|loss| loss.rows.start >= rows.end);
-        self.losses.insert(0, Loss { rows, ..Loss::ALL });
+        self.losses.insert(0, LostPages { rows, ..LostPages::ALL });
         self.damaged = true;
         self.tree.is_intact = false;
     }
@@ -188,7 +188,7 @@ struct Leaves {
     /// The pages of those leaves.
     used: Vec<bool>,
     /// The ranges of the other pages.
-    losses: Vec<Loss>,
+    losses: Vec<LostPages>,
     /// One of the other pages is valid, but belongs elsewhere.
     has_misplaced_page: bool,
 }
@@ -211,7 +211,7 @@ impl Leaves {
                 matches!(step, Step::Lost(_, Some(page)) if page.is_well_formed());
             let Step::Leaf(page) = step else { return depths.push(depth) };
             leaf_depth = Some(depth);
-            if leaf_rows(page, Source::Tree, next, &mut leaf).is_none()
+            if leaf_rows(page, RowSource::Tree, next, &mut leaf).is_none()
                 || leaf.iter().any(|row| rejected.binary_search(&row.revision()).is_ok())
             {
                 return depths.push(depth);
@@ -237,7 +237,7 @@ impl Leaves {
             let only_leaves = depths.iter().all(|depth| Some(*depth) == leaf_depth);
             let leaves = only_leaves.then_some(depths.len() as u64);
             let estimate = leaves.and_then(|leaves| (leaves * row_count).checked_div(leaf_count));
-            Loss { rows, leaves, estimate }
+            LostPages { rows, leaves, estimate }
         });
         Self { rows, used, losses: losses.collect(), has_misplaced_page }
     }
@@ -261,8 +261,8 @@ impl Leaves {
         *self = Self::read(pages, root, &removed);
     }
 
-    fn reach(&self) -> Reach {
-        Reach {
+    fn reach(&self) -> RootReach {
+        RootReach {
             revision: self.rows.last().map_or(1, |row| row.main),
             rows: self.rows.len() as u64,
             pages: self.used.iter().filter(|used| **used).count() as u64,
@@ -296,7 +296,7 @@ impl Leaves {
 /// Fills `rows` with the rows of a leaf. Returns `None` unless all are valid and ascend from `next`.
 pub(super) fn leaf_rows(
     page: &Page<'_>,
-    source: Source,
+    source: RowSource,
     mut next: Revision,
     rows: &mut Vec<Row>,
 ) -> Option<()> {

@@ -18,9 +18,9 @@ use foldhash::fast::FixedState;
 use super::Doubt;
 use crate::format::wal::{Cursor, Entry, Located, RecordKind, Wal};
 use crate::pb::etcdserverpb::InternalRaftRequest;
-use crate::recovery::database::Tree;
+use crate::recovery::database::RecoveredTree;
 use crate::recovery::rows::Table;
-use crate::store::Op;
+use crate::store::RequestOperation;
 
 /// The lowest likely revision after each entry, from the one before the WAL to the consistent index.
 pub(super) struct RevisionEstimate {
@@ -35,7 +35,7 @@ impl RevisionEstimate {
         wal: &Wal,
         base: u64,
         table: &Table<'_>,
-        tree: &Tree,
+        tree: &RecoveredTree,
     ) -> Result<Self, Doubt> {
         let mut tally = WriteTally::default();
         tally.next_entry();
@@ -133,18 +133,20 @@ impl WriteTally {
             return;
         }
         let expected = |key: &[u8]| swap.filter(|swap| swap.0 == key).map(|swap| swap.1);
-        Op::of(request).each_write(&mut |op| match op {
-            Op::Put(put) => self.attempt(&put.key, expected(&put.key), put.lease, false),
-            Op::DeleteRange(delete) if delete.range_end.is_empty() => {
+        RequestOperation::of(request).each_write(&mut |op| match op {
+            RequestOperation::Put(put) => {
+                self.attempt(&put.key, expected(&put.key), put.lease, false)
+            }
+            RequestOperation::DeleteRange(delete) if delete.range_end.is_empty() => {
                 if !self.keys.get(&delete.key[..]).is_some_and(|last| last.is_deleted) {
                     self.attempt(&delete.key, expected(&delete.key), 0, request.txn.is_none());
                 }
             }
-            Op::DeleteRange(_) => self.count_write(),
-            Op::LeaseGrant(grant) => {
+            RequestOperation::DeleteRange(_) => self.count_write(),
+            RequestOperation::LeaseGrant(grant) => {
                 self.lease_sizes.entry(grant.id).or_insert(0);
             }
-            Op::LeaseRevoke(revoke) => {
+            RequestOperation::LeaseRevoke(revoke) => {
                 let size = self.lease_sizes.insert(revoke.id, 0);
                 if size != Some(0) {
                     self.count_write();

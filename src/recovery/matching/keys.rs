@@ -14,9 +14,9 @@ use super::{Doubt, require};
 use crate::format::mvcc::{KeyRange, KeyValue};
 use crate::format::wal::Wal;
 use crate::pb::etcdserverpb::InternalRaftRequest;
-use crate::recovery::database::Tree;
+use crate::recovery::database::RecoveredTree;
 use crate::recovery::rows::{Row, Table};
-use crate::store::Op;
+use crate::store::RequestOperation;
 
 /// The keys that may be indexed or compared: a fixed number, and more for each row that the WAL wrote.
 /// The solver is cheaper beyond that, because it indexes only the WAL's keys and bounds its work.
@@ -72,7 +72,7 @@ pub(super) struct KeySpace<'i> {
 }
 
 impl<'i> KeySpace<'i> {
-    pub(super) fn new(table: Table<'i>, tree: &Tree, starts_empty: bool) -> Self {
+    pub(super) fn new(table: Table<'i>, tree: &RecoveredTree, starts_empty: bool) -> Self {
         let mut keys = Self {
             last_revision: tree.revision.low,
             compacted: tree.compacted,
@@ -130,7 +130,7 @@ impl<'i> KeySpace<'i> {
         &mut self,
         wal: &Wal,
         base: u64,
-        tree: &Tree,
+        tree: &RecoveredTree,
     ) -> Result<(), Doubt> {
         let entries = tree.index.ok_or(Doubt)?.saturating_sub(base);
         let lowest = self.last_revision.saturating_sub_unsigned(entries).max(1);
@@ -169,8 +169,8 @@ impl<'i> KeySpace<'i> {
     /// requests in between then only seem to fail, and their rows would go unchecked.
     pub(super) fn confirm_start(&self, request: &InternalRaftRequest) -> Result<(), Doubt> {
         let mut is_earlier = false;
-        Op::of(request).each_write(&mut |op| {
-            let Op::Put(put) = op else { return };
+        RequestOperation::of(request).each_write(&mut |op| {
+            let RequestOperation::Put(put) = op else { return };
             let key = crc32c(&put.key);
             is_earlier |= if put.ignore_value {
                 self.before_start.range((key, 0)..=(key, u32::MAX)).next().is_some()

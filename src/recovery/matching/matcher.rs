@@ -7,13 +7,13 @@ use super::{Doubt, require};
 use crate::base::disk::Image;
 use crate::format::schema::Bucket;
 use crate::format::wal::{
-    self, Cursor, Entry, EntryKind, Located, Payload, RecordKind, SnapshotRecord, Wal,
+    self, Cursor, Entry, EntryKind, EntryPayload, Located, RecordKind, SnapshotRecord, Wal,
 };
 use crate::pb::etcdserverpb::InternalRaftRequest;
 use crate::pb::etcdserverpb::alarm_request::AlarmAction;
-use crate::recovery::database::{Tree, read_intact};
+use crate::recovery::database::{RecoveredTree, read_intact};
 use crate::recovery::rows::Table;
-use crate::store::Op;
+use crate::store::RequestOperation;
 
 /// Checks a WAL. Also returns whether the database in `image` is proven to agree with it.
 pub(in crate::recovery) fn check_and_match(image: &dyn Image, wal: &Wal) -> (wal::Report, bool) {
@@ -48,7 +48,7 @@ fn read_head(wal: &Wal) -> (Option<u64>, bool) {
 }
 
 struct Matcher<'i> {
-    tree: Tree,
+    tree: RecoveredTree,
     /// The consistent index.
     applied: u64,
     last_index: Option<u64>,
@@ -104,27 +104,30 @@ impl<'i> Matcher<'i> {
             self.keys.put(put.key, put.value, put.lease)?;
             return self.keys.end_request();
         }
-        match Payload::decode(&entry) {
-            Ok(Payload::V3(ref mut request)) => self.request(entry.index, request),
-            Ok(Payload::Empty | Payload::ConfChange | Payload::V2(_)) => Ok(()),
+        match EntryPayload::decode(&entry) {
+            Ok(EntryPayload::V3(ref mut request)) => self.request(entry.index, request),
+            Ok(EntryPayload::Empty | EntryPayload::ConfChange | EntryPayload::V2(_)) => Ok(()),
             Err(_) => Err(Doubt),
         }
     }
 
     fn request(&mut self, index: u64, request: &mut InternalRaftRequest) -> Result<(), Doubt> {
-        match Op::of(request) {
-            Op::Put(_) | Op::DeleteRange(_) | Op::Txn(_) | Op::LeaseRevoke(_) => {
+        match RequestOperation::of(request) {
+            RequestOperation::Put(_)
+            | RequestOperation::DeleteRange(_)
+            | RequestOperation::Txn(_)
+            | RequestOperation::LeaseRevoke(_) => {
                 self.write(index, request)?;
             }
-            Op::LeaseGrant(grant) => self.leases.grant(grant),
-            Op::Compact(compaction) => {
+            RequestOperation::LeaseGrant(grant) => self.leases.grant(grant),
+            RequestOperation::Compact(compaction) => {
                 if compaction.revision <= self.keys.revision() {
                     self.compacted = self.compacted.max(compaction.revision);
                 }
             }
-            Op::Alarm(alarm) => require(alarm.action == AlarmAction::Get as i32)?,
-            Op::LeaseCheckpoint(_) => {}
-            Op::Elsewhere => self.permissions.apply(request)?,
+            RequestOperation::Alarm(alarm) => require(alarm.action == AlarmAction::Get as i32)?,
+            RequestOperation::LeaseCheckpoint(_) => {}
+            RequestOperation::Elsewhere => self.permissions.apply(request)?,
         }
         Ok(())
     }
@@ -135,7 +138,7 @@ impl<'i> Matcher<'i> {
         }
         let before = self.keys.revision();
         if self.permissions.allow(request)? {
-            self.keys.apply(index, Op::of(request), &mut self.leases)?;
+            self.keys.apply(index, RequestOperation::of(request), &mut self.leases)?;
         }
         if self.keys.revision() == before {
             self.keys.confirm_start(request)?;

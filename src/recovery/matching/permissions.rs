@@ -7,8 +7,8 @@ use crate::format::mvcc::KeyRange;
 use crate::pb::authpb::User;
 use crate::pb::etcdserverpb::InternalRaftRequest;
 use crate::recovery::buckets::Buckets;
-use crate::store::Op;
-use crate::store::auth::{Access, AuthChange, AuthState, Identity, Verdict};
+use crate::store::RequestOperation;
+use crate::store::auth::{AuthChange, AuthState, AuthVerdict, KeyAccess, UserIdentity};
 
 pub(super) struct Permissions {
     auth: AuthState,
@@ -40,22 +40,24 @@ impl Permissions {
             return Ok(true);
         }
         let mut uses_lease = request.lease_revoke.is_some();
-        Op::of(request).each_write(&mut |op| {
-            uses_lease |= matches!(op, Op::Put(put) if put.lease != 0);
+        RequestOperation::of(request).each_write(&mut |op| {
+            uses_lease |= matches!(op, RequestOperation::Put(put) if put.lease != 0);
         });
         if uses_lease {
             // For any other user, the outcome depends on the keys of the lease.
-            let who = Identity::from_header(request.header.as_ref());
-            require(self.auth.check_range(who.as_ref(), Access::Write, KeyRange::all()).is_ok())?;
+            let who = UserIdentity::from_header(request.header.as_ref());
+            require(
+                self.auth.check_range(who.as_ref(), KeyAccess::Write, KeyRange::all()).is_ok(),
+            )?;
         }
         self.verdict(request)
     }
 
     fn verdict(&self, request: &InternalRaftRequest) -> Result<bool, Doubt> {
         match self.auth.check_logged(None, request, None) {
-            Verdict::Allowed => Ok(true),
-            Verdict::Denied => Ok(false),
-            Verdict::DependsOnPatch(_) => Err(Doubt),
+            AuthVerdict::Allowed => Ok(true),
+            AuthVerdict::Denied => Ok(false),
+            AuthVerdict::DependsOnPatch(_) => Err(Doubt),
         }
     }
 
@@ -71,7 +73,7 @@ impl Permissions {
         if self.verdict(request)?
             && let Some(change) = AuthChange::take_from(request)
         {
-            let who = Identity::from_header(request.header.as_ref());
+            let who = UserIdentity::from_header(request.header.as_ref());
             // A rejected change has no effect, as in etcd.
             let _ = self.auth.apply_in_memory(who.as_ref(), &change);
         }

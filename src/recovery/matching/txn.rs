@@ -7,25 +7,25 @@ use crate::format::mvcc::KeyRange;
 use crate::pb::etcdserverpb::compare::{CompareTarget, TargetUnion};
 use crate::pb::etcdserverpb::request_op::Request;
 use crate::pb::etcdserverpb::{Compare, PutRequest, TxnRequest};
-use crate::store::{Op, compare_missing_key, compare_record};
+use crate::store::{RequestOperation, compare_missing_key, compare_record};
 
 impl KeySpace<'_> {
     /// Runs the request of entry `index`.
     pub(super) fn apply(
         &mut self,
         index: u64,
-        op: Op<'_>,
+        op: RequestOperation<'_>,
         leases: &mut LeaseTable,
     ) -> Result<(), Doubt> {
         let expects_write = self.expects_write(index);
         let mut chosen = Vec::new();
         match op {
-            Op::Txn(txn) => self.choose(txn, expects_write, &mut chosen)?,
+            RequestOperation::Txn(txn) => self.choose(txn, expects_write, &mut chosen)?,
             _ => chosen.push(op),
         }
         // etcd rejects the whole request if any chosen operation is invalid.
         for op in &chosen {
-            if let Op::Put(put) = op
+            if let RequestOperation::Put(put) = op
                 && !self.is_valid(put, leases)?
             {
                 return Ok(());
@@ -33,9 +33,11 @@ impl KeySpace<'_> {
         }
         for op in chosen {
             match op {
-                Op::Put(put) => self.apply_put(put)?,
-                Op::DeleteRange(delete) => self.delete_range(delete.range(), expects_write)?,
-                Op::LeaseRevoke(revoke) => {
+                RequestOperation::Put(put) => self.apply_put(put)?,
+                RequestOperation::DeleteRange(delete) => {
+                    self.delete_range(delete.range(), expects_write)?
+                }
+                RequestOperation::LeaseRevoke(revoke) => {
                     let has_lost_key = expects_write && leases.predates_wal(revoke.id);
                     if leases.revoke(revoke.id) {
                         self.delete_attached(revoke.id, has_lost_key)?;
@@ -52,7 +54,7 @@ impl KeySpace<'_> {
         &mut self,
         txn: &'r TxnRequest,
         expects_write: bool,
-        chosen: &mut Vec<Op<'r>>,
+        chosen: &mut Vec<RequestOperation<'r>>,
     ) -> Result<(), Doubt> {
         let mut branch = &txn.success;
         for compare in &txn.compare {
@@ -63,8 +65,10 @@ impl KeySpace<'_> {
         }
         for request in branch.iter().filter_map(|op| op.request.as_ref()) {
             match request {
-                Request::RequestPut(put) => chosen.push(Op::Put(put)),
-                Request::RequestDeleteRange(delete) => chosen.push(Op::DeleteRange(delete)),
+                Request::RequestPut(put) => chosen.push(RequestOperation::Put(put)),
+                Request::RequestDeleteRange(delete) => {
+                    chosen.push(RequestOperation::DeleteRange(delete))
+                }
                 Request::RequestTxn(nested) => self.choose(nested, expects_write, chosen)?,
                 Request::RequestRange(range) => {
                     require(range.revision == 0 || self.is_readable(range.revision))?;

@@ -8,8 +8,9 @@
 //! | [`InPlaceTarget`] | The member is stopped. |
 //!
 //! A restore is a method of the source that takes a target, so no route can skip a check.
-//! [`Request`] chooses the revision and the cluster token. The code that prints a restore command
-//! calls [`check_replaceable`] and [`OldMember`], which do not depend on who runs that command.
+//! [`RestoreRequest`] chooses the revision and the cluster token. The code that prints a restore
+//! command calls [`check_replaceable`] and [`OldMember`], which do not depend on who runs that
+//! command.
 
 mod old_data;
 mod plan;
@@ -17,12 +18,14 @@ mod source;
 mod target;
 mod token;
 
-pub(crate) use old_data::{Content, OldMember, holds_wal};
+pub(crate) use old_data::{DataContent, OldMember, holds_wal};
 pub(crate) use plan::{
-    BumpReason, Decision, Harm, OldCluster, REVISION_BUMP, Request, new_token, revision_bump,
+    BumpReason, OldCluster, REVISION_BUMP, RestoreDecision, RestoreHarm, RestoreRequest, new_token,
+    revision_bump,
 };
 pub(crate) use source::CheckedSource;
 pub(crate) use target::{
-    Directories, InPlaceTarget, MemberPaths, NewTarget, TargetError, check_replaceable, other_owner,
+    InPlaceTarget, MemberDirectories, MemberPaths, NewTarget, TargetError, check_replaceable,
+    other_owner,
 };
 pub(crate) use token::{WrongToken, has_data_suffix};

@@ -2,7 +2,7 @@
 
 use std::path::{Path, PathBuf};
 
-use super::{OldCluster, Request};
+use super::{OldCluster, RestoreRequest};
 use crate::base::disk::parent_of;
 use crate::base::excerpt::Url;
 use crate::format::data_dir::layout;
@@ -22,14 +22,14 @@ pub(crate) fn holds_wal(directory: &Path) -> bool {
 
 /// What decides whether the revision of a backup must be bumped.
 #[derive(Debug, Clone, Copy, Default)]
-pub(crate) struct Content {
+pub(crate) struct DataContent {
     /// The revision to which a bump is added.
     pub(crate) revision: u64,
     /// The API server keeps stale caches unless the revision rises.
     pub(crate) is_kubernetes: bool,
 }
 
-impl Content {
+impl DataContent {
     pub(crate) fn of(database: &Database<'_>) -> Result<Self, OpenError> {
         let is_kubernetes = has_kubernetes_keys(database)?;
         Ok(Self { revision: newest_revision(database)?, is_kubernetes })
@@ -191,7 +191,7 @@ impl OldMember {
     }
 
     /// Reads what `request` must be compared with.
-    pub(crate) fn cluster(&self, request: &Request<'_>, opening: &Opening) -> OldCluster {
+    pub(crate) fn cluster(&self, request: &RestoreRequest<'_>, opening: &Opening) -> OldCluster {
         let members = self.members(opening);
         let members = members.as_ref();
         let former = members.and_then(|it| former_member(it, request.cluster, request.name));

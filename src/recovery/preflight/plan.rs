@@ -21,7 +21,7 @@
 
 use std::time::{Duration, SystemTime};
 
-use super::Content;
+use super::DataContent;
 use super::token::{self, WrongToken};
 use crate::maintain::{
     ClusterError, InitialCluster, RestoreError, Restored, bumped_revision, cluster_id,
@@ -47,13 +47,13 @@ pub(crate) fn new_token(old_cluster: u64) -> String {
 
 /// A restore as the user has asked for it.
 #[derive(Debug, Clone, Copy)]
-pub(crate) struct Request<'a> {
+pub(crate) struct RestoreRequest<'a> {
     pub(crate) cluster: &'a InitialCluster,
     pub(crate) name: &'a str,
     pub(crate) token: &'a str,
     /// The value of `--bump-revision`.
     pub(crate) bump: Option<u64>,
-    pub(crate) content: Content,
+    pub(crate) content: DataContent,
     /// The SHA-256 of the database, if the token depends on it.
     pub(crate) sha256: Option<[u8; 32]>,
     pub(crate) now: SystemTime,
@@ -70,7 +70,7 @@ pub(crate) struct OldCluster {
 }
 
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) struct Decision {
+pub(crate) struct RestoreDecision {
     pub(crate) bump: u64,
     pub(crate) token: String,
     /// Why the restore has chosen a bump by itself.
@@ -84,7 +84,7 @@ pub(crate) enum BumpReason {
 }
 
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-pub(crate) enum Harm {
+pub(crate) enum RestoreHarm {
     #[error(
         "the revision would go from {old} to {new}, so a client that resumes a watch would miss writes"
     )]
@@ -105,7 +105,7 @@ pub(crate) enum Harm {
     OtherMember { former: String, name: String },
 }
 
-impl Request<'_> {
+impl RestoreRequest<'_> {
     pub(crate) fn has_peers(&self) -> bool {
         self.cluster.names().nth(1).is_some()
     }
@@ -145,15 +145,15 @@ impl Request<'_> {
     }
 
     /// Fails if the user's token was derived from other data, or from another bump.
-    pub(crate) fn decide(&self, old: Option<&OldCluster>) -> Result<Decision, WrongToken> {
+    pub(crate) fn decide(&self, old: Option<&OldCluster>) -> Result<RestoreDecision, WrongToken> {
         let (bump, reason) = self.choose_bump(old);
         let token = self.token_for(bump);
         token::check(self.token, &token)?;
-        Ok(Decision { bump, token, reason })
+        Ok(RestoreDecision { bump, token, reason })
     }
 
     /// Returns what the restore of `decision` creates.
-    pub(crate) fn predict(&self, decision: &Decision) -> Result<Restored, RestoreError> {
+    pub(crate) fn predict(&self, decision: &RestoreDecision) -> Result<Restored, RestoreError> {
         let ids = self.cluster.ids(&decision.token)?;
         let Some(&(member_id, _)) = ids.iter().find(|(_, name)| *name == self.name) else {
             return Err(ClusterError::NoLocalName { name: self.name.to_owned() }.into());
@@ -185,13 +185,13 @@ impl Request<'_> {
     }
 
     /// Returns every reason against replacing `old`.
-    pub(crate) fn harms(&self, old: &OldCluster) -> Result<Vec<Harm>, ClusterError> {
+    pub(crate) fn harms(&self, old: &OldCluster) -> Result<Vec<RestoreHarm>, ClusterError> {
         let mut harms = Vec::from_iter(self.revision_harm(old.revision));
         if self.keeps_id(self.bump.unwrap_or(0), old)? {
-            harms.push(Harm::SameClusterId);
+            harms.push(RestoreHarm::SameClusterId);
         }
         if let Some(former) = old.other_member.clone() {
-            harms.push(Harm::OtherMember { former, name: self.name.to_owned() });
+            harms.push(RestoreHarm::OtherMember { former, name: self.name.to_owned() });
         }
         Ok(harms)
     }
@@ -203,7 +203,7 @@ impl Request<'_> {
         Ok(is_at_risk && old.id == Some(self.cluster_id(&self.token_for(bump))?))
     }
 
-    fn revision_harm(&self, old: Option<u64>) -> Option<Harm> {
+    fn revision_harm(&self, old: Option<u64>) -> Option<RestoreHarm> {
         if self.bump.is_none() && !self.has_peers() {
             return None;
         }
@@ -213,20 +213,20 @@ impl Request<'_> {
             && old >= new
             && old > self.content.revision.max(1)
         {
-            return Some(Harm::RevisionFalls { old, new });
+            return Some(RestoreHarm::RevisionFalls { old, new });
         }
         if self.bump.is_some() {
             return None;
         }
         match old {
-            None => Some(Harm::RevisionUnknown),
+            None => Some(RestoreHarm::RevisionUnknown),
             // This member may lag behind the one that the API server has watched.
-            Some(_) => self.content.is_kubernetes.then_some(Harm::KubernetesWithoutBump),
+            Some(_) => self.content.is_kubernetes.then_some(RestoreHarm::KubernetesWithoutBump),
         }
     }
 
     /// Returns a bump and a token that pass `old`, for the user to give to every host.
-    pub(crate) fn remedy(&self, old: &OldCluster) -> Result<Decision, ClusterError> {
+    pub(crate) fn remedy(&self, old: &OldCluster) -> Result<RestoreDecision, ClusterError> {
         let behind = old.revision.unwrap_or(0).saturating_sub(self.content.revision);
         let mut bump = revision_bump(behind).max(self.bump.unwrap_or(0));
         let mut token = self.token_for(bump);
@@ -240,7 +240,7 @@ impl Request<'_> {
                 token = new_token(old_id);
             }
         }
-        Ok(Decision { bump, token, reason: None })
+        Ok(RestoreDecision { bump, token, reason: None })
     }
 }
 

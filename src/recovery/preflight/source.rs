@@ -3,18 +3,18 @@
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use super::{Content, Decision, InPlaceTarget, NewTarget, TargetError};
+use super::{DataContent, InPlaceTarget, NewTarget, RestoreDecision, TargetError};
 use crate::format::bolt::trailer;
 use crate::inspect::restored::newest_revision;
 use crate::inspect::{OpenError, Opening};
 use crate::maintain::{
-    self, OnDisk, Owner, Restore, RestoreError, RestoreSource, Restored, Storage,
+    self, FileOwner, OnDisk, Restore, RestoreError, RestoreSource, Restored, Storage,
 };
-use crate::recovery::source::Source;
+use crate::recovery::source::CheckedInput;
 
 /// A source that may be restored.
 pub(crate) enum CheckedSource {
-    Opened(Box<Source>),
+    Opened(Box<CheckedInput>),
     /// As in etcdutl, the only check is that of the SHA-256, during the copy.
     AsEtcdutl(PathBuf),
 }
@@ -28,14 +28,14 @@ impl CheckedSource {
     }
 
     /// Reads what decides the bump. etcdutl's restore does not depend on it.
-    pub(crate) fn content(&self, opening: &Opening) -> Result<Content, OpenError> {
-        let Self::Opened(source) = self else { return Ok(Content::default()) };
-        // `Content::of` reads every row of a database that has no Kubernetes object.
+    pub(crate) fn content(&self, opening: &Opening) -> Result<DataContent, OpenError> {
+        let Self::Opened(source) = self else { return Ok(DataContent::default()) };
+        // `DataContent::of` reads every row of a database that has no Kubernetes object.
         if source.facts().is_some_and(|facts| facts.lacks_kubernetes_keys) {
             let revision = source.with_database(opening, newest_revision)?;
-            return Ok(Content { revision, is_kubernetes: false });
+            return Ok(DataContent { revision, is_kubernetes: false });
         }
-        source.with_database(opening, Content::of)
+        source.with_database(opening, DataContent::of)
     }
 
     /// Returns the SHA-256 of the database. etcdutl's restore does not depend on it.
@@ -65,7 +65,7 @@ impl CheckedSource {
     pub(crate) fn restore(
         &self,
         target: &NewTarget<'_>,
-        decision: &Decision,
+        decision: &RestoreDecision,
     ) -> Result<Restored, RestoreError> {
         let storage: Arc<dyn Storage> = Arc::new(OnDisk::default());
         maintain::restore(&storage, &self.complete(target.plan(), decision))
@@ -76,8 +76,8 @@ impl CheckedSource {
         &self,
         target: &InPlaceTarget<'_>,
         plan: &Restore<'_>,
-        decision: &Decision,
-        owner: Option<Owner>,
+        decision: &RestoreDecision,
+        owner: Option<FileOwner>,
     ) -> Result<Restored, TargetError> {
         let paths = &target.paths;
         paths.expect_no_link()?;
@@ -89,7 +89,7 @@ impl CheckedSource {
         Ok(maintain::restore_in_place(&OnDisk::default(), &plan, owner)?)
     }
 
-    fn complete<'a>(&'a self, plan: &Restore<'a>, decision: &'a Decision) -> Restore<'a> {
+    fn complete<'a>(&'a self, plan: &Restore<'a>, decision: &'a RestoreDecision) -> Restore<'a> {
         let source = match (self, plan.source) {
             (Self::Opened(source), _) => source.for_restore(),
             (Self::AsEtcdutl(path), RestoreSource::Unverified(_)) => {
@@ -97,12 +97,12 @@ impl CheckedSource {
             }
             (Self::AsEtcdutl(path), _) => RestoreSource::Snapshot(path),
         };
-        let Decision { bump, token, .. } = decision;
+        let RestoreDecision { bump, token, .. } = decision;
         Restore { source, token, bump_revision: *bump, ..*plan }
     }
 }
 
-impl Source {
+impl CheckedInput {
     /// Returns the database with its WAL applied. Opening the source has verified the hash.
     pub(crate) fn for_restore(&self) -> RestoreSource<'_> {
         if let Some(replayed) = self.replayed() {

@@ -76,7 +76,7 @@ impl<'a> NewTarget<'a> {
 
 /// Where a member keeps its data.
 #[derive(Debug, Clone, Copy)]
-pub(crate) struct Directories<'a> {
+pub(crate) struct MemberDirectories<'a> {
     pub(crate) data_dir: &'a Path,
     /// etcd's `--wal-dir`. The path of `member/wal` confirms that etcd has none.
     pub(crate) wal_dir: Option<&'a Path>,
@@ -94,7 +94,7 @@ pub(crate) struct MemberPaths<'a> {
 
 impl<'a> MemberPaths<'a> {
     /// Only reads, and takes no lock.
-    pub(crate) fn check(directories: Directories<'a>) -> Result<Self, TargetError> {
+    pub(crate) fn check(directories: MemberDirectories<'a>) -> Result<Self, TargetError> {
         let data_dir = directories.data_dir;
         // Another user may not even see what is in the directory.
         if let Some(owner) = other_owner(data_dir) {
@@ -176,7 +176,7 @@ pub(crate) fn other_owner(data_dir: &Path) -> Option<u32> {
 /// Checks that a restore in place replaces all the data that etcd reads. Returns the WAL directory,
 /// if it is outside `member`.
 pub(crate) fn check_replaceable(
-    directories: Directories<'_>,
+    directories: MemberDirectories<'_>,
 ) -> Result<Option<PathBuf>, TargetError> {
     match check_layout(directories) {
         // A wrong directory is the likelier cause, so it comes first.
@@ -201,8 +201,8 @@ fn expect_no_link(data_dir: &Path) -> Result<(), TargetError> {
     Ok(())
 }
 
-fn check_layout(directories: Directories<'_>) -> Result<Option<PathBuf>, TargetError> {
-    let Directories { data_dir, wal_dir, is_configured } = directories;
+fn check_layout(directories: MemberDirectories<'_>) -> Result<Option<PathBuf>, TargetError> {
+    let MemberDirectories { data_dir, wal_dir, is_configured } = directories;
     match data_dir.metadata() {
         Err(error) if error.kind() == io::ErrorKind::NotFound && is_configured => {}
         Err(source) => return Err(TargetError::Missing { path: data_dir.to_owned(), source }),

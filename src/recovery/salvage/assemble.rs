@@ -3,13 +3,15 @@
 use std::path::Path;
 use std::sync::Arc;
 
-use super::verdict::Verdict;
+use super::verdict::KeyVerdict;
 use crate::base::disk::Window;
 use crate::format::mvcc::KeyValue;
 use crate::recovery::Error;
-use crate::recovery::rows::{Row, Source, Status, Table, merge};
+use crate::recovery::rows::{Row, RowSource, Status, Table, merge};
 use crate::recovery::scratch::Spill;
-use crate::recovery::timeline::{Origin, Outcome, Replay, ValueCache, Write};
+use crate::recovery::timeline::{
+    ReplayedWrite, StateOrigin, TimelineReplay, ValueCache, WriteCertainty,
+};
 
 /// Rows without a proven position are numbered from here, so that they collide with no other row.
 const FIRST_FREE_SUB: u32 = 1 << 30;
@@ -27,8 +29,8 @@ pub(super) struct Assembly {
 impl Assembly {
     /// `compacted` is the revision up to which no history is needed.
     pub(super) fn new(
-        replay: &Replay<'_>,
-        verdicts: &[Verdict],
+        replay: &TimelineReplay<'_>,
+        verdicts: &[KeyVerdict],
         compacted: i64,
         scratch: &Path,
     ) -> Result<Self, Error> {
@@ -64,9 +66,9 @@ impl Assembly {
                 kv = KeyValue { key, create, modified: main, version, value, lease: record.lease };
             }
             added.push(if write.is_exact {
-                spill.push((main, write.sub), &kv, Source::Wal)?
+                spill.push((main, write.sub), &kv, RowSource::Wal)?
             } else {
-                spill.push((main, free_sub), &kv, Source::Inferred)?
+                spill.push((main, free_sub), &kv, RowSource::Inferred)?
             });
         }
         let Plan { statuses, inexact_through, .. } = plan;
@@ -88,12 +90,12 @@ impl Assembly {
     }
 }
 
-fn status(replay: &Replay<'_>, row: usize) -> Status {
+fn status(replay: &TimelineReplay<'_>, row: usize) -> Status {
     if replay.findings.confirmed[row] { Status::Confirmed } else { Status::Unconfirmed }
 }
 
 struct Plan<'r> {
-    replay: &'r Replay<'r>,
+    replay: &'r TimelineReplay<'r>,
     compacted: i64,
     statuses: Vec<Option<Status>>,
     inexact_through: i64,
@@ -108,7 +110,7 @@ impl<'r> Plan<'r> {
 
     /// Returns the writes that need a new row, newest first. It also marks the stored rows that
     /// they supersede, and records how far the history is inexact.
-    fn select_writes(&mut self, verdicts: &[Verdict]) -> Vec<&'r Write> {
+    fn select_writes(&mut self, verdicts: &[KeyVerdict]) -> Vec<&'r ReplayedWrite> {
         let replay = self.replay;
         let mut selected = Vec::new();
         // Whether the key's state at the compacted revision is found. Older writes do not matter.
@@ -116,7 +118,7 @@ impl<'r> Plan<'r> {
         for (number, write) in replay.writes.iter().enumerate().rev() {
             let key = write.key.index();
             let verdict = &verdicts[key];
-            let is_final = verdict.state.origin == Origin::Write(number);
+            let is_final = verdict.state.origin == StateOrigin::Write(number);
             let is_in_history = is_final || self.is_proven_before(number, verdict.state.origin);
             if is_done[key] || !is_in_history {
                 continue;
@@ -143,19 +145,19 @@ impl<'r> Plan<'r> {
     }
 
     /// Returns whether a write certainly happened, and precedes the `last` event of its key.
-    fn is_proven_before(&self, number: usize, last: Origin) -> bool {
+    fn is_proven_before(&self, number: usize, last: StateOrigin) -> bool {
         let write = &self.replay.writes[number];
         let rows = &self.replay.journal.sources.table.rows;
         let is_earlier = match last {
-            Origin::None => false,
-            Origin::Row(row) => self.replay.span_of(write).low <= rows[row].main,
-            Origin::Write(last) => number < last,
+            StateOrigin::None => false,
+            StateOrigin::Row(row) => self.replay.span_of(write).low <= rows[row].main,
+            StateOrigin::Write(last) => number < last,
         };
-        is_earlier && write.outcome == Outcome::Proven
+        is_earlier && write.outcome == WriteCertainty::Proven
     }
 
     /// Returns whether the table lacks a write's row because of damage, not compaction.
-    fn has_lost_row(&self, number: usize, verdict: &Verdict) -> bool {
+    fn has_lost_row(&self, number: usize, verdict: &KeyVerdict) -> bool {
         let replay = self.replay;
         let write = &replay.writes[number];
         if write.is_stored {
@@ -165,7 +167,7 @@ impl<'r> Plan<'r> {
         let trees_may_lack_it = replay.journal.coverage.horizon(span) > self.compacted;
 
         // A tree can also lack a row in a range that it seems to cover. Each of these shows that.
-        let is_final = verdict.state.origin == Origin::Write(number);
+        let is_final = verdict.state.origin == StateOrigin::Write(number);
         let corrects_a_row = replay.findings.replaced.contains_key(&number);
         let is_current_value = is_final && verdict.state.exists;
         let is_after_compaction = write.is_exact && span.low > self.compacted;
@@ -178,7 +180,7 @@ impl<'r> Plan<'r> {
 
     /// Returns whether a key's last write before the compaction must have a row. A compaction keeps
     /// only a put, and only if no stored row is as new.
-    fn survives_compaction(&self, write: &Write) -> bool {
+    fn survives_compaction(&self, write: &ReplayedWrite) -> bool {
         let replay = self.replay;
         let rows = &replay.journal.sources.table.rows;
         let stored = replay.last_row(write.key, self.compacted);
@@ -187,16 +189,16 @@ impl<'r> Plan<'r> {
     }
 
     /// Makes the last stored row of a key agree with its verdict.
-    fn enforce(&mut self, verdict: &Verdict) {
+    fn enforce(&mut self, verdict: &KeyVerdict) {
         let replay = self.replay;
         let state = verdict.state;
         let last = match (state.origin, verdict.key) {
-            (Origin::Row(row), _) => Some(row),
+            (StateOrigin::Row(row), _) => Some(row),
             (_, key) => key.and_then(|key| replay.last_row(key, replay.now.low)),
         };
         let Some(number) = last else { return };
         let row = &replay.journal.sources.table.rows[number];
-        if state.exists && state.origin == Origin::Row(number) {
+        if state.exists && state.origin == StateOrigin::Row(number) {
             self.statuses[number] = Some(status(replay, number));
         } else if ends_without_row(replay, verdict) && !row.tombstone {
             self.supersede(last);
@@ -206,7 +208,8 @@ impl<'r> Plan<'r> {
 }
 
 /// Returns whether a key is absent at the end, although no exact tombstone deletes it.
-fn ends_without_row(replay: &Replay<'_>, Verdict { state, .. }: &Verdict) -> bool {
-    let is_inexact = matches!(state.origin, Origin::Write(write) if !replay.writes[write].is_exact);
+fn ends_without_row(replay: &TimelineReplay<'_>, KeyVerdict { state, .. }: &KeyVerdict) -> bool {
+    let is_inexact =
+        matches!(state.origin, StateOrigin::Write(write) if !replay.writes[write].is_exact);
     !state.exists && (replay.is_put(state.origin) || is_inexact)
 }

@@ -4,9 +4,9 @@
 //! readable ones.
 
 use super::SalvageReport;
-use crate::recovery::database::Loss;
+use crate::recovery::database::LostPages;
 use crate::recovery::links::NEVER;
-use crate::recovery::rows::{Row, Source};
+use crate::recovery::rows::{Row, RowSource};
 use crate::recovery::span::{Span, UNBOUNDED};
 
 /// The number of rows on each side of a loss that show how many of its rows were current.
@@ -16,7 +16,7 @@ const NEIGHBORS: usize = 100;
 ///
 /// `next` links each row to the next row of its key.
 pub(super) fn lost_keys(
-    losses: &[Loss],
+    losses: &[LostPages],
     rows: &[Row],
     next: &[u32],
     report: &SalvageReport,
@@ -46,7 +46,7 @@ pub(super) fn lost_keys(
         let refilled = parts
             .flat_map(|part| position(part.low)..position(part.high + 1))
             .filter(|row| {
-                matches!(rows[*row].source, Source::Base | Source::Wal | Source::Inferred)
+                matches!(rows[*row].source, RowSource::Base | RowSource::Wal | RowSource::Inferred)
             })
             .filter(is_current);
         let expected = loss.estimate? as f64 * share * open / width(span);

@@ -10,14 +10,15 @@ use std::collections::HashMap;
 use std::path::Path;
 
 use super::SalvageReport;
-use crate::recovery::database::{Distrust, Tree};
-use crate::recovery::sources::Sources;
+use crate::recovery::database::{DatabaseDistrust, RecoveredTree};
+use crate::recovery::sources::CombinedSources;
 use crate::recovery::span::UNBOUNDED;
 use crate::recovery::timeline::{Journal, Timeline, solve};
-use crate::recovery::{Error, Input};
+use crate::recovery::{Error, RecoveryInput};
 
 /// The readings that can find hidden keys, the most exact first.
-pub(super) const READINGS: [Distrust; 3] = [Distrust::Rows, Distrust::All, Distrust::Compaction];
+pub(super) const READINGS: [DatabaseDistrust; 3] =
+    [DatabaseDistrust::Rows, DatabaseDistrust::All, DatabaseDistrust::Compaction];
 
 /// A tree that lacks writes of its WAL.
 pub(super) struct ShortTree {
@@ -30,8 +31,8 @@ pub(super) struct ShortTree {
 
 impl ShortTree {
     /// Returns `None` if the input agrees with its WAL.
-    pub(super) fn find(input: Input<'_>, scratch: &Path) -> Result<Option<Self>, Error> {
-        Sources::open(input, &[], Distrust::None, None, |sources| {
+    pub(super) fn find(input: RecoveryInput<'_>, scratch: &Path) -> Result<Option<Self>, Error> {
+        CombinedSources::open(input, &[], DatabaseDistrust::None, None, |sources| {
             let journal = Journal::read(&sources, scratch, None)?;
             let timeline = solve(&journal)?;
             if !timeline.finds_lost_rows() {
@@ -51,20 +52,25 @@ impl ShortTree {
     }
 
     /// Returns whether one of the [`READINGS`] is better than this tree.
-    pub(super) fn yields_to(&self, reading: Distrust, found: &Timeline<'_>) -> Result<bool, Error> {
+    pub(super) fn yields_to(
+        &self,
+        reading: DatabaseDistrust,
+        found: &Timeline<'_>,
+    ) -> Result<bool, Error> {
         let sources = found.replay.journal.sources;
         let agrees = found.disputed_entries.is_none();
         let is_usable = match reading {
             // The WAL must reach back to a base, or to the first write.
-            Distrust::Rows => {
+            DatabaseDistrust::Rows => {
                 let has_base = sources.table.files.len() > 1;
                 let start = sources.logs.run_start(sources.logs.last_index());
-                let is_reached = |tree: &Tree| tree.file > 0 && sources.logs.continues(tree);
+                let is_reached =
+                    |tree: &RecoveredTree| tree.file > 0 && sources.logs.continues(tree);
                 agrees
                     && (start == Some(1) && (has_base || sources.logs.starts_empty())
                         || sources.trees.iter().any(is_reached))
             }
-            Distrust::All => agrees && self.ends_before_compaction,
+            DatabaseDistrust::All => agrees && self.ends_before_compaction,
             _ => true,
         };
         Ok(is_usable && count_keys(found)? > 2 * self.keys)
@@ -91,9 +97,9 @@ impl ShortTree {
 }
 
 /// Says what one of the [`READINGS`] cannot guarantee.
-pub(super) fn describe(reading: Distrust) -> String {
+pub(super) fn describe(reading: DatabaseDistrust) -> String {
     let consequence = match reading {
-        Distrust::Rows => {
+        DatabaseDistrust::Rows => {
             "the WAL was replayed without its rows; a conditional write that etcd took after the \
              damage may have another outcome"
         }

@@ -9,7 +9,7 @@ use super::report::Weight;
 use super::{SalvageReport, estimate};
 use crate::inspect::verify::{ZeroScan, Zeros};
 use crate::recovery::Error;
-use crate::recovery::database::Loss;
+use crate::recovery::database::LostPages;
 use crate::recovery::links::{NEVER, link};
 use crate::recovery::rows::{Status, Table, gaps};
 use crate::recovery::span::Span;
@@ -18,7 +18,7 @@ use crate::recovery::span::Span;
 /// that live keys use.
 pub(super) fn settle(
     table: &mut Table<'_>,
-    losses: &[Loss],
+    losses: &[LostPages],
     inexact_through: i64,
     report: &mut SalvageReport,
 ) -> Result<BTreeSet<i64>, Error> {

@@ -5,12 +5,12 @@
 
 use std::collections::BTreeMap;
 
-use super::verdict::Verdict;
+use super::verdict::KeyVerdict;
 use crate::format::schema::Bucket;
 use crate::recovery::Error;
-use crate::recovery::database::Tree;
+use crate::recovery::database::RecoveredTree;
 use crate::recovery::span::Span;
-use crate::recovery::timeline::{KeyState, Origin, Replay};
+use crate::recovery::timeline::{KeyState, StateOrigin, TimelineReplay};
 
 /// bbolt splits a leaf that exceeds both of these.
 const LEAF_BYTES: u64 = 4096;
@@ -36,7 +36,10 @@ impl Claim {
 }
 
 /// Withdraws each unproven put that the input's lost pages are unlikely to have held.
-pub(super) fn drop_implausible(replay: &Replay<'_>, verdicts: &mut [Verdict]) -> Result<(), Error> {
+pub(super) fn drop_implausible(
+    replay: &TimelineReplay<'_>,
+    verdicts: &mut [KeyVerdict],
+) -> Result<(), Error> {
     let sources = replay.journal.sources;
     let buckets = replay.buckets();
     let last_row = sources.table.rows.iter().rfind(|row| row.file == INPUT);
@@ -50,7 +53,7 @@ pub(super) fn drop_implausible(replay: &Replay<'_>, verdicts: &mut [Verdict]) ->
         }
         let mut lease = 0;
         let mut length = 0;
-        if let Origin::Row(row) = verdict.state.origin {
+        if let StateOrigin::Row(row) = verdict.state.origin {
             let row = &sources.table.rows[row];
             lease = sources.table.read(row, |kv| kv.lease)?;
             length = row.length;
@@ -77,22 +80,22 @@ pub(super) fn drop_implausible(replay: &Replay<'_>, verdicts: &mut [Verdict]) ->
 }
 
 /// Returns the possible revisions of an unproven put that only the WAL or an old base has.
-fn suggested_put(replay: &Replay<'_>, state: &KeyState) -> Option<Span> {
+fn suggested_put(replay: &TimelineReplay<'_>, state: &KeyState) -> Option<Span> {
     if state.is_proven || !state.exists {
         return None;
     }
     let sources = replay.journal.sources;
     match state.origin {
-        Origin::None => None,
+        StateOrigin::None => None,
         // In these two cases, a second source has a row of that revision, with other bytes. Only
         // the content of the row is in doubt then, and not whether it was compacted.
-        Origin::Write(write) if replay.findings.replaced.contains_key(&write) => None,
-        Origin::Row(row) if sources.has_conflict(row) => None,
-        Origin::Write(write) => Some(replay.span_of(&replay.writes[write])),
-        Origin::Row(row) => {
+        StateOrigin::Write(write) if replay.findings.replaced.contains_key(&write) => None,
+        StateOrigin::Row(row) if sources.has_conflict(row) => None,
+        StateOrigin::Write(write) => Some(replay.span_of(&replay.writes[write])),
+        StateOrigin::Row(row) => {
             let row = &sources.table.rows[row];
             let is_current =
-                |tree: &Tree| tree.checksummed && tree.revision.low >= replay.revision();
+                |tree: &RecoveredTree| tree.checksummed && tree.revision.low >= replay.revision();
             // The input's own row, or that of a current backup, is more than a suggestion.
             if row.file == INPUT || replay.journal.coverage.select(row.trees).any(is_current) {
                 return None;
@@ -103,7 +106,7 @@ fn suggested_put(replay: &Replay<'_>, state: &KeyState) -> Option<Span> {
 }
 
 /// Returns whether a readable leaf would probably hold a current put from one of these revisions.
-fn should_be_readable(replay: &Replay<'_>, revisions: Span) -> bool {
+fn should_be_readable(replay: &TimelineReplay<'_>, revisions: Span) -> bool {
     let in_orphaned_leaves = revisions.parts_of(&replay.journal.sources.spanned).next();
     if in_orphaned_leaves == Some(revisions) {
         return true;
@@ -121,21 +124,21 @@ fn should_be_readable(replay: &Replay<'_>, revisions: Span) -> bool {
 }
 
 /// Returns the number of the input's first loss that has one of these revisions.
-fn overlapping_loss(replay: &Replay<'_>, revisions: Span) -> Option<usize> {
+fn overlapping_loss(replay: &TimelineReplay<'_>, revisions: Span) -> Option<usize> {
     let losses = &replay.journal.sources.losses;
     let number = losses.partition_point(|loss| Span::overlapping(&loss.rows).high < revisions.low);
     (losses.get(number)?.rows.start.main <= revisions.high).then_some(number)
 }
 
 /// Takes a put out of the result, and marks its key for the report.
-fn withdraw(replay: &Replay<'_>, verdict: &mut Verdict) {
+fn withdraw(replay: &TimelineReplay<'_>, verdict: &mut KeyVerdict) {
     let sources = replay.journal.sources;
     // If the end of the WAL is lost, the input's rows may come from several moments.
     verdict.is_implausible = sources.end_problem.is_none();
     verdict.state.exists = false;
     // A guessed put may simply have failed, which leaves the input's row current.
     if let Some(earlier) = verdict.key.map(|key| replay.state_without_guess(key))
-        && let Origin::Row(row) = earlier.origin
+        && let StateOrigin::Row(row) = earlier.origin
         && sources.table.rows[row].file == INPUT
     {
         verdict.state = earlier;

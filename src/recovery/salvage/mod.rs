@@ -64,7 +64,7 @@ mod verdict;
 
 pub(super) use repair::ensure_root;
 pub(crate) use repair::infer_auth_flag;
-pub(crate) use report::{KeyList, ListedKey, Revisions, SalvageReport};
+pub(crate) use report::{ListedKey, ReportedKeys, RevisionRange, SalvageReport};
 pub(super) use run::salvage_with;
 pub(crate) use run::{SalvageOptions, salvage};
 pub(crate) use uncommitted::UncommittedWrite;

@@ -1,14 +1,14 @@
 //! States each reason why a result is not complete.
 
 use super::report::Weight;
-use super::{Revisions, SalvageReport};
+use super::{RevisionRange, SalvageReport};
 use crate::inspect::trailer;
 use crate::inspect::verify::Severity;
 use crate::recovery::rows::{Row, Status};
-use crate::recovery::sources::Sources;
+use crate::recovery::sources::CombinedSources;
 use crate::recovery::span::union;
 use crate::recovery::timeline::Timeline;
-use crate::recovery::{Depth, Error, Input, assess};
+use crate::recovery::{Depth, Error, RecoveryInput, assess};
 
 /// Reports where the sources contradict each other, and which revisions none of them proves.
 pub(super) fn of_timeline(timeline: &Timeline<'_>, report: &mut SalvageReport) {
@@ -62,7 +62,7 @@ pub(super) fn of_timeline(timeline: &Timeline<'_>, report: &mut SalvageReport) {
     }
     let pieces = replay.unproven_revisions().flat_map(|span| replay.journal.coverage.pieces(span));
     let lost = union(pieces.filter(|piece| piece.1 > replay.now.low).map(|piece| piece.0));
-    report.unverified_revisions = lost.into_iter().map(Revisions::from).collect();
+    report.unverified_revisions = lost.into_iter().map(RevisionRange::from).collect();
     if !report.unverified_revisions.is_empty() {
         report.add_problem(
             Weight::Loss,
@@ -93,7 +93,11 @@ pub(super) fn of_key_lists(report: &mut SalvageReport) {
 }
 
 /// Reports the bases that may be from another history. That matters only if one was needed.
-pub(super) fn of_bases(sources: &Sources<'_>, wanted: Option<i64>, report: &mut SalvageReport) {
+pub(super) fn of_bases(
+    sources: &CombinedSources<'_>,
+    wanted: Option<i64>,
+    report: &mut SalvageReport,
+) {
     let is_whole = !sources.damaged
         && report.is_complete()
         && report.corrected_keys.count == 0
@@ -153,7 +157,7 @@ pub(super) fn of_bases(sources: &Sources<'_>, wanted: Option<i64>, report: &mut 
 }
 
 /// Says which backup would confirm the result, and why the given ones do not.
-fn describe_needed_base(sources: &Sources<'_>) -> Option<String> {
+fn describe_needed_base(sources: &CombinedSources<'_>) -> Option<String> {
     let start = sources.logs.run_start(sources.logs.last_index())?;
     let ends = sources.table.files[1..].iter().zip(1..).filter_map(|(base, file)| {
         let trees = sources.trees.iter().filter(|tree| tree.file == file);
@@ -174,8 +178,8 @@ fn describe_needed_base(sources: &Sources<'_>) -> Option<String> {
 
 /// Reports damage in an input whose result depends on data without a checksum.
 pub(super) fn of_unconfirmed(
-    input: Input<'_>,
-    sources: &Sources<'_>,
+    input: RecoveryInput<'_>,
+    sources: &CombinedSources<'_>,
     report: &mut SalvageReport,
 ) -> Result<(), Error> {
     if sources.damaged || report.corrected_keys.count > 0 {

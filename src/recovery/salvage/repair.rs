@@ -10,7 +10,7 @@ use crate::format::schema::{Bucket, keys};
 use crate::pb::authpb::User;
 use crate::recovery::Error;
 use crate::recovery::buckets::Buckets;
-use crate::recovery::log::Log;
+use crate::recovery::log::WalIndex;
 use crate::store::auth::ROOT;
 
 /// The TTL in seconds of a lease whose record and grant are both lost.
@@ -20,7 +20,7 @@ const FALLBACK_TTL: i64 = 3600;
 pub(super) fn restore_leases(
     buckets: &mut Buckets,
     used: BTreeSet<i64>,
-    logs: &[Log],
+    logs: &[WalIndex],
     report: &mut SalvageReport,
 ) -> Result<(), Error> {
     let missing = used.into_iter().filter(|id| !buckets.has_lease(*id));
@@ -47,7 +47,7 @@ pub(super) fn restore_leases(
 }
 
 /// Enables auth if its flag is damaged and anything suggests that auth was in use.
-pub(crate) fn infer_auth_flag(buckets: &mut Buckets, logs: &[Log]) -> Result<(), Error> {
+pub(crate) fn infer_auth_flag(buckets: &mut Buckets, logs: &[WalIndex]) -> Result<(), Error> {
     if !buckets.damaged.contains(&Bucket::Auth) || buckets.auth_enabled() {
         return Ok(());
     }
@@ -84,7 +84,7 @@ pub(in crate::recovery) fn ensure_root(buckets: &mut Buckets) -> User {
 
 pub(super) fn repair_auth(
     buckets: &mut Buckets,
-    logs: &[Log],
+    logs: &[WalIndex],
     report: &mut SalvageReport,
 ) -> Result<(), Error> {
     infer_auth_flag(buckets, logs)?;

@@ -9,7 +9,7 @@ use base64::prelude::BASE64_STANDARD;
 use serde::{Serialize, Serializer};
 
 use super::uncommitted::UncommittedWrites;
-use crate::recovery::rows::Source;
+use crate::recovery::rows::RowSource;
 use crate::recovery::span::{Span, UNBOUNDED};
 
 /// The number of keys that a report names per list. The rest are only counted.
@@ -35,19 +35,19 @@ pub(crate) struct SalvageReport {
     pub(crate) auth_enabled: bool,
     pub(crate) rows: RowCounts,
     /// Revisions that existed and were not found.
-    pub(crate) missing_revisions: Vec<Revisions>,
+    pub(crate) missing_revisions: Vec<RevisionRange>,
     /// Revisions that neither the tree nor an exact replay covers.
-    pub(crate) unverified_revisions: Vec<Revisions>,
+    pub(crate) unverified_revisions: Vec<RevisionRange>,
     /// Keys for which a more reliable source overruled another.
-    pub(crate) corrected_keys: KeyList,
+    pub(crate) corrected_keys: ReportedKeys,
     /// Keys whose value may be wrong, outdated or deleted.
-    pub(crate) uncertain_keys: KeyList,
+    pub(crate) uncertain_keys: ReportedKeys,
     /// Keys that the snapshot lacks, but that may have existed.
-    pub(crate) missing_keys: KeyList,
+    pub(crate) missing_keys: ReportedKeys,
     /// Keys from orphaned pages that nothing confirms or contradicts.
-    pub(crate) unconfirmed_keys: KeyList,
+    pub(crate) unconfirmed_keys: ReportedKeys,
     /// Keys with the right value, whose revision or version is an estimate.
-    pub(crate) renumbered_keys: KeyList,
+    pub(crate) renumbered_keys: ReportedKeys,
     pub(crate) uncommitted_writes: UncommittedWrites,
     /// The reasons why the result is partial or unverified, the most important first.
     pub(crate) problems: Vec<String>,
@@ -163,32 +163,32 @@ pub(crate) struct RowCounts {
 }
 
 impl RowCounts {
-    pub(super) fn add(&mut self, source: Source, confirmed: bool) {
+    pub(super) fn add(&mut self, source: RowSource, confirmed: bool) {
         self.total += 1;
         if confirmed {
             self.confirmed_by_wal += 1;
         }
         *match source {
-            Source::Tree => &mut self.tree,
-            Source::OlderTree => &mut self.older_tree,
-            Source::OrphanPage => &mut self.orphaned_pages,
-            Source::DamagedPage => &mut self.damaged_pages,
-            Source::Base => &mut self.base,
-            Source::Wal => &mut self.wal,
-            Source::Inferred => &mut self.inferred,
+            RowSource::Tree => &mut self.tree,
+            RowSource::OlderTree => &mut self.older_tree,
+            RowSource::OrphanPage => &mut self.orphaned_pages,
+            RowSource::DamagedPage => &mut self.damaged_pages,
+            RowSource::Base => &mut self.base,
+            RowSource::Wal => &mut self.wal,
+            RowSource::Inferred => &mut self.inferred,
         } += 1;
     }
 }
 
 /// An inclusive range of revisions.
 #[derive(Debug, Clone, Copy, Serialize)]
-pub(crate) struct Revisions {
+pub(crate) struct RevisionRange {
     pub(crate) from: i64,
     /// `None` if the last revision is unknown.
     pub(crate) to: Option<i64>,
 }
 
-impl From<Span> for Revisions {
+impl From<Span> for RevisionRange {
     fn from(span: Span) -> Self {
         // Revision 1 has no row, so a loss from revision 2 on is a loss from the start.
         let from = if span.low <= 2 { 1 } else { span.low };
@@ -197,7 +197,7 @@ impl From<Span> for Revisions {
 }
 
 #[derive(Debug, Default, Serialize)]
-pub(crate) struct KeyList {
+pub(crate) struct ReportedKeys {
     pub(crate) count: u64,
     pub(crate) keys: Vec<ListedKey>,
     /// The number of keys that are marked as probably deleted.
@@ -217,7 +217,7 @@ pub(crate) struct ListedKey {
     pub(crate) is_probably_deleted: bool,
 }
 
-impl KeyList {
+impl ReportedKeys {
     pub(super) fn contains(&self, key: &[u8]) -> bool {
         self.hashes.contains(&self.hashes.hasher().hash_one(key))
     }

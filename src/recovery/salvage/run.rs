@@ -5,7 +5,9 @@ use std::path::Path;
 use super::assemble::Assembly;
 use super::hidden_keys::{self, ShortTree};
 use super::report::Weight;
-use super::{Revisions, SalvageReport, history, output, problems, repair, uncommitted, verdict};
+use super::{
+    RevisionRange, SalvageReport, history, output, problems, repair, uncommitted, verdict,
+};
 use crate::base::disk::parent_of;
 use crate::base::release::READABLE;
 use crate::base::text::count;
@@ -14,12 +16,12 @@ use crate::format::schema::{Bucket, Version};
 use crate::inspect::restored::member_around;
 use crate::inspect::{Unapplied, UnappliedCount, UnappliedError, unapplied};
 use crate::recovery::buckets::Buckets;
-use crate::recovery::database::Distrust;
+use crate::recovery::database::DatabaseDistrust;
 use crate::recovery::rows::gaps;
-use crate::recovery::sources::Sources;
+use crate::recovery::sources::CombinedSources;
 use crate::recovery::span::{Span, UNBOUNDED, union};
-use crate::recovery::timeline::{Journal, Replay, Timeline, solve};
-use crate::recovery::{Error, Input, SalvageBase, v2_keys};
+use crate::recovery::timeline::{Journal, Timeline, TimelineReplay, solve};
+use crate::recovery::{Error, RecoveryInput, SalvageBase, v2_keys};
 
 #[derive(Debug, Default)]
 pub(crate) struct SalvageOptions {
@@ -46,12 +48,12 @@ impl SalvageOptions {
 enum Accept<'a> {
     If(&'a dyn Fn(&Timeline<'_>) -> bool),
     /// The reading must find the keys that the input's tree hides.
-    Over(&'a ShortTree, Distrust),
+    Over(&'a ShortTree, DatabaseDistrust),
 }
 
 /// Writes everything that is recoverable from `input` to a new snapshot at `out`.
 pub(crate) fn salvage(
-    input: Input<'_>,
+    input: RecoveryInput<'_>,
     out: &Path,
     options: &SalvageOptions,
 ) -> Result<SalvageReport, Error> {
@@ -72,7 +74,7 @@ pub(crate) fn salvage(
 /// | 5 | All trees | [`is_exact`] |
 /// | 6 | Nothing | Always, and the report names its problems |
 pub(in crate::recovery) fn salvage_with(
-    input: Input<'_>,
+    input: RecoveryInput<'_>,
     out: &Path,
     options: &SalvageOptions,
     edit: impl Fn(&mut Buckets, &SalvageReport) -> Result<(), Error>,
@@ -83,7 +85,7 @@ pub(in crate::recovery) fn salvage_with(
     }
     let is_running = input.is_running()?;
     let attempt = |distrust, accept: Accept<'_>| {
-        Sources::open(input, &options.bases, distrust, options.to_revision, |sources| {
+        CombinedSources::open(input, &options.bases, distrust, options.to_revision, |sources| {
             let mut report = salvage_sources(input, sources, out, options, accept, &edit)?;
             if is_running && let Some(report) = &mut report {
                 report.mark_running(options.to_revision);
@@ -91,7 +93,8 @@ pub(in crate::recovery) fn salvage_with(
             Ok(report)
         })
     };
-    if let Some(report) = attempt(Distrust::None, Accept::If(&|it| is_whole(it, options)))? {
+    if let Some(report) = attempt(DatabaseDistrust::None, Accept::If(&|it| is_whole(it, options)))?
+    {
         return Ok(report);
     }
     if let Some(tree) = ShortTree::find(input, parent_of(out))? {
@@ -101,19 +104,22 @@ pub(in crate::recovery) fn salvage_with(
             }
         }
     }
-    if let Some(report) = attempt(Distrust::None, Accept::If(&|it| is_settled(it, options)))? {
+    if let Some(report) =
+        attempt(DatabaseDistrust::None, Accept::If(&|it| is_settled(it, options)))?
+    {
         return Ok(report);
     }
     // A tree can mix pages from several commits. If the WAL contradicts it, its rows may still agree
     // without it. If they do not, the tree was not the reason.
-    for (distrust, accept) in
-        [(Distrust::Damaged, Accept::If(&is_undisputed)), (Distrust::All, Accept::If(&is_exact))]
-    {
+    for (distrust, accept) in [
+        (DatabaseDistrust::Damaged, Accept::If(&is_undisputed)),
+        (DatabaseDistrust::All, Accept::If(&is_exact)),
+    ] {
         if let Some(report) = unless_unusable(attempt(distrust, accept))? {
             return Ok(report);
         }
     }
-    Ok(attempt(Distrust::None, Accept::If(&|_| true))?.expect("every timeline is accepted"))
+    Ok(attempt(DatabaseDistrust::None, Accept::If(&|_| true))?.expect("every timeline is accepted"))
 }
 
 /// Returns whether the timeline is settled, and shows no sign that the tree lacks rows.
@@ -154,8 +160,8 @@ fn unless_unusable<T>(attempt: Result<Option<T>, Error>) -> Result<Option<T>, Er
 
 /// Writes the snapshot, or returns `None` if `accept` rejects the timeline.
 fn salvage_sources(
-    input: Input<'_>,
-    mut sources: Sources<'_>,
+    input: RecoveryInput<'_>,
+    mut sources: CombinedSources<'_>,
     out: &Path,
     options: &SalvageOptions,
     accept: Accept<'_>,
@@ -220,8 +226,8 @@ fn salvage_sources(
 
 /// Reports what is known before the replay, and decides about the uncommitted entries.
 fn start_report(
-    input: Input<'_>,
-    sources: &mut Sources<'_>,
+    input: RecoveryInput<'_>,
+    sources: &mut CombinedSources<'_>,
     options: &SalvageOptions,
 ) -> Result<SalvageReport, Error> {
     let mut report = SalvageReport::default();
@@ -342,7 +348,7 @@ fn recover(
 }
 
 /// Fails unless the sources hold `revision`. Returns how far back their history goes from there.
-fn check_revision(replay: &Replay<'_>, revision: i64) -> Result<i64, Error> {
+fn check_revision(replay: &TimelineReplay<'_>, revision: i64) -> Result<i64, Error> {
     let coverage = &replay.journal.coverage;
     let oldest_before = |limit: i64| {
         let spans = replay.unlogged_revisions().map(|span| span.intersect(Span::at_most(limit)));
@@ -361,7 +367,7 @@ fn check_revision(replay: &Replay<'_>, revision: i64) -> Result<i64, Error> {
 }
 
 /// Returns the revisions above `compacted` that existed, and that no database and no WAL has.
-fn missing_revisions(replay: &Replay<'_>, compacted: i64) -> Vec<Revisions> {
+fn missing_revisions(replay: &TimelineReplay<'_>, compacted: i64) -> Vec<RevisionRange> {
     let rows = &replay.journal.sources.table.rows;
     let after_last = Span::at_least(rows.last().map_or(1, |row| row.main).max(compacted) + 1);
     let unlogged = union(replay.proven_unlogged_revisions());
@@ -371,5 +377,5 @@ fn missing_revisions(replay: &Replay<'_>, compacted: i64) -> Vec<Revisions> {
         Span { low: first.min(gap.end.main), ..Span::overlapping(&gap) }
     });
     let missing = lacking.chain([after_last]).flat_map(|span| span.parts_of(&unlogged));
-    missing.map(|span| Revisions { from: span.low, to: Some(span.high) }).collect()
+    missing.map(|span| RevisionRange { from: span.low, to: Some(span.high) }).collect()
 }

@@ -7,8 +7,8 @@ use serde::Serialize;
 
 use super::report::{MAX_LISTED_KEYS, as_base64};
 use crate::recovery::Error;
-use crate::recovery::sources::Sources;
-use crate::store::Op;
+use crate::recovery::sources::CombinedSources;
+use crate::store::RequestOperation;
 use crate::store::auth::AuthChange;
 
 #[derive(Debug, Default, Serialize)]
@@ -34,7 +34,7 @@ pub(crate) struct UncommittedWrite {
     pub(crate) lease: Option<String>,
 }
 
-pub(super) fn list(sources: &Sources<'_>) -> Result<UncommittedWrites, Error> {
+pub(super) fn list(sources: &CombinedSources<'_>) -> Result<UncommittedWrites, Error> {
     let mut list = UncommittedWrites::default();
     let Some((log, entries)) = sources.uncommitted.clone() else { return Ok(list) };
     sources.logs.all[log].each_request(entries, |index, request| {
@@ -50,11 +50,13 @@ pub(super) fn list(sources: &Sources<'_>) -> Result<UncommittedWrites, Error> {
         if AuthChange::is_in(request) {
             add("auth", &[], &[], None);
         }
-        Op::of(request).each_write(&mut |op| match op {
-            Op::Put(put) => add("put", &put.key, &[], None),
-            Op::DeleteRange(delete) => add("delete", &delete.key, &delete.range_end, None),
-            Op::LeaseGrant(grant) => add("lease-grant", &[], &[], Some(grant.id)),
-            Op::LeaseRevoke(revoke) => add("lease-revoke", &[], &[], Some(revoke.id)),
+        RequestOperation::of(request).each_write(&mut |op| match op {
+            RequestOperation::Put(put) => add("put", &put.key, &[], None),
+            RequestOperation::DeleteRange(delete) => {
+                add("delete", &delete.key, &delete.range_end, None)
+            }
+            RequestOperation::LeaseGrant(grant) => add("lease-grant", &[], &[], Some(grant.id)),
+            RequestOperation::LeaseRevoke(revoke) => add("lease-revoke", &[], &[], Some(revoke.id)),
             _ => {}
         });
     })?;

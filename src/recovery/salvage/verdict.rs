@@ -5,16 +5,16 @@ use std::collections::HashSet;
 use super::SalvageReport;
 use super::implausible::drop_implausible;
 use crate::recovery::Error;
-use crate::recovery::rows::{Source, gaps};
+use crate::recovery::rows::{RowSource, gaps};
 use crate::recovery::span::{Span, UNBOUNDED};
-use crate::recovery::timeline::{KeyId, KeyState, Origin, Replay, Timeline};
+use crate::recovery::timeline::{KeyId, KeyState, StateOrigin, Timeline, TimelineReplay};
 
 /// Fewer free rows than this say nothing about the age of the free pages.
 const MIN_FREE_ROWS: usize = 8;
 
 /// The final state of a key whose last stored row may not be that state.
 #[derive(Clone, Copy)]
-pub(super) struct Verdict {
+pub(super) struct KeyVerdict {
     /// `None` if no request affects the key.
     pub(super) key: Option<KeyId>,
     pub(super) state: KeyState,
@@ -23,12 +23,12 @@ pub(super) struct Verdict {
 }
 
 /// Returns a verdict for each key of the journal, in order, and then those for other keys.
-pub(super) fn decide(replay: &Replay<'_>) -> Result<Vec<Verdict>, Error> {
+pub(super) fn decide(replay: &TimelineReplay<'_>) -> Result<Vec<KeyVerdict>, Error> {
     let sources = replay.journal.sources;
     let keys = &replay.journal.keys;
     let mut verdicts: Vec<_> = keys
         .all()
-        .map(|key| Verdict { key: Some(key), state: replay.state(key), is_implausible: false })
+        .map(|key| KeyVerdict { key: Some(key), state: replay.state(key), is_implausible: false })
         .collect();
     let rows = &sources.table.rows[..sources.table.count_through(replay.now.low)];
     let newest = sources.newest_tree().map_or(0, |number| 1 << number);
@@ -43,7 +43,7 @@ pub(super) fn decide(replay: &Replay<'_>) -> Result<Vec<Verdict>, Error> {
     };
     if (0..rows.len()).any(needs_verdict) {
         let last = replay.journal.unlogged_puts(replay.now.low)?.filter(|row| needs_verdict(*row));
-        verdicts.extend(last.map(|row| Verdict {
+        verdicts.extend(last.map(|row| KeyVerdict {
             key: None,
             state: replay.state_of_row(row),
             is_implausible: false,
@@ -56,7 +56,7 @@ pub(super) fn decide(replay: &Replay<'_>) -> Result<Vec<Verdict>, Error> {
 /// Puts each key that is not exact into the report's list for the most serious doubt about it.
 pub(super) fn name_keys(
     timeline: &Timeline<'_>,
-    verdicts: &[Verdict],
+    verdicts: &[KeyVerdict],
     report: &mut SalvageReport,
 ) -> Result<(), Error> {
     let replay = &timeline.replay;
@@ -74,12 +74,12 @@ pub(super) fn name_keys(
     for write in &replay.writes {
         ends_in_delete[write.key.index()] = write.record.is_none();
     }
-    for Verdict { key, state, is_implausible } in verdicts {
+    for KeyVerdict { key, state, is_implausible } in verdicts {
         let is_disputed = key.is_some_and(|key| timeline.disputed_keys.contains(&key));
         let (revision, row) = match state.origin {
-            Origin::None => (0, None),
-            Origin::Row(row) => (table.rows[row].main, Some(&table.rows[row])),
-            Origin::Write(write) => (replay.revision_of(&replay.writes[write]), None),
+            StateOrigin::None => (0, None),
+            StateOrigin::Row(row) => (table.rows[row].main, Some(&table.rows[row])),
+            StateOrigin::Write(write) => (replay.revision_of(&replay.writes[write]), None),
         };
         // Neither the newest tree nor the WAL shows that the key survived the revisions after its put.
         let is_in_newest_tree = row.is_some_and(|row| row.trees & newest != 0);
@@ -93,7 +93,7 @@ pub(super) fn name_keys(
             if state.exists { &mut report.uncertain_keys } else { &mut report.missing_keys }
         } else if may_be_outdated {
             // The WAL would show the deletion of a row in a page that was freed recently.
-            let is_orphan = row.is_some_and(|row| row.source == Source::OrphanPage);
+            let is_orphan = row.is_some_and(|row| row.source == RowSource::OrphanPage);
             if is_orphan && free_pages_are_recent {
                 &mut report.unconfirmed_keys
             } else {
@@ -124,13 +124,13 @@ pub(super) fn name_keys(
 }
 
 /// Returns whether the WALs and the table may both lack one of these revisions.
-fn has_unlogged_revision(replay: &Replay<'_>, revisions: Span) -> bool {
+fn has_unlogged_revision(replay: &TimelineReplay<'_>, revisions: Span) -> bool {
     replay.unlogged_revisions().any(|unlogged| !unlogged.intersect(revisions).is_empty())
 }
 
 /// Returns whether `origin` is a replayed put whose revisions or version are not proven.
-fn has_estimated_numbers(replay: &Replay<'_>, origin: Origin) -> bool {
-    let Origin::Write(write) = origin else { return false };
+fn has_estimated_numbers(replay: &TimelineReplay<'_>, origin: StateOrigin) -> bool {
+    let StateOrigin::Write(write) = origin else { return false };
     let write = &replay.writes[write];
     let Some(record) = write.record else { return false };
     !record.counters_are_exact || replay.span_of(write).exact().is_none()
@@ -139,8 +139,8 @@ fn has_estimated_numbers(replay: &Replay<'_>, origin: Origin) -> bool {
 /// Counts the recovered keys that an unverified revision may have changed or deleted, apart from
 /// those that the report names as uncertain.
 pub(super) fn count_unproven(
-    replay: &Replay<'_>,
-    verdicts: &[Verdict],
+    replay: &TimelineReplay<'_>,
+    verdicts: &[KeyVerdict],
     report: &SalvageReport,
 ) -> Result<u64, Error> {
     if report.unverified_revisions.iter().all(|range| range.from > report.revision) {
@@ -151,14 +151,14 @@ pub(super) fn count_unproven(
     let is_unproven = |state: KeyState| state.exists && !state.is_proven;
     let mut count = 0;
     let mut left_out = HashSet::new();
-    for Verdict { key, state, .. } in verdicts {
+    for KeyVerdict { key, state, .. } in verdicts {
         match (key, state.origin) {
             (Some(key), _)
                 if is_unproven(*state) && !report.uncertain_keys.contains(keys.name(*key)) =>
             {
                 count += 1;
             }
-            (None, Origin::Row(row)) if !state.exists => drop(left_out.insert(row)),
+            (None, StateOrigin::Row(row)) if !state.exists => drop(left_out.insert(row)),
             _ => {}
         }
     }
@@ -176,7 +176,10 @@ pub(super) fn count_unproven(
 }
 
 /// Names the keys of the rows on which two sources disagree.
-fn name_differing_rows(replay: &Replay<'_>, report: &mut SalvageReport) -> Result<(), Error> {
+fn name_differing_rows(
+    replay: &TimelineReplay<'_>,
+    report: &mut SalvageReport,
+) -> Result<(), Error> {
     let sources = replay.journal.sources;
     let findings = &replay.findings;
     let table = &sources.table;
@@ -217,7 +220,7 @@ fn name_differing_rows(replay: &Replay<'_>, report: &mut SalvageReport) -> Resul
 ///
 /// An orphaned leaf is either a child of a lost branch or a free page. The WAL shows the deletions
 /// from a free page only if that page is younger than the WAL.
-fn free_pages_are_recent(replay: &Replay<'_>) -> Result<bool, Error> {
+fn free_pages_are_recent(replay: &TimelineReplay<'_>) -> Result<bool, Error> {
     let sources = replay.journal.sources;
     let keys = &replay.journal.keys;
     let start = replay.unlogged_revisions().map(|span| span.high).max().unwrap_or(UNBOUNDED);

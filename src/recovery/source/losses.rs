@@ -3,15 +3,15 @@
 use std::fmt;
 use std::path::{Path, PathBuf};
 
-use super::{Usage, replay};
+use super::{InputUsage, replay};
 use crate::base::text::count;
 use crate::format::bolt::check::Problem;
 use crate::format::schema::Bucket;
 use crate::format::wal::Fault;
 use crate::inspect::verify::{
-    As, Cause, DatabaseFacts, Examination, Finding, Severity, VerifyError,
+    As, DatabaseFacts, Examination, Finding, FindingCause, Severity, VerifyError,
 };
-use crate::recovery::Input;
+use crate::recovery::RecoveryInput;
 use crate::recovery::assess::{Depth, assess, compare_with_wal};
 use crate::store::ReplayError;
 
@@ -65,16 +65,16 @@ impl Loss {
     fn of_finding(finding: &Finding) -> Self {
         let cause = &finding.cause;
         let kind = match cause {
-            Cause::WalMissing => {
+            FindingCause::WalMissing => {
                 let text = format!("{}: no WAL found", finding.file.display());
                 return Self { kind: LossKind::NoWal, text };
             }
-            Cause::SnapshotHash => LossKind::WrongHash,
-            Cause::WalEnd if finding.severity == Severity::Unread => LossKind::WalEnd,
-            Cause::Structure(Problem::Meta { .. }) => LossKind::Database,
-            Cause::Structure(_) | Cause::Undecodable(_) | Cause::MissingBucket(_) => {
-                LossKind::Unreadable
-            }
+            FindingCause::SnapshotHash => LossKind::WrongHash,
+            FindingCause::WalEnd if finding.severity == Severity::Unread => LossKind::WalEnd,
+            FindingCause::Structure(Problem::Meta { .. }) => LossKind::Database,
+            FindingCause::Structure(_)
+            | FindingCause::Undecodable(_)
+            | FindingCause::MissingBucket(_) => LossKind::Unreadable,
             other if concerns_wal(other) => LossKind::Wal,
             _ => LossKind::Database,
         };
@@ -84,13 +84,13 @@ impl Loss {
 
 /// The losses of an input. There is at least one.
 #[derive(Debug)]
-pub(crate) struct Refusal {
+pub(crate) struct RefusedInput {
     /// What was checked. For a `db` file beside a WAL, this is the `member` directory.
     pub(crate) path: PathBuf,
     losses: Vec<Loss>,
 }
 
-impl Refusal {
+impl RefusedInput {
     pub(super) fn new(path: &Path, mut losses: Vec<Loss>) -> Option<Self> {
         losses.sort_by_key(|loss| loss.kind);
         if losses.is_empty() {
@@ -114,7 +114,7 @@ impl Refusal {
     }
 }
 
-impl fmt::Display for Refusal {
+impl fmt::Display for RefusedInput {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let path = self.path.display();
         if self.is_damage() {
@@ -132,7 +132,7 @@ impl fmt::Display for Refusal {
     }
 }
 
-impl std::error::Error for Refusal {}
+impl std::error::Error for RefusedInput {}
 
 /// The findings of `verify`, divided by their effect on the keys.
 pub(super) struct Findings {
@@ -145,9 +145,9 @@ pub(super) struct Findings {
 }
 
 impl Findings {
-    pub(super) fn of(input: Input<'_>, usage: Usage) -> Result<Self, VerifyError> {
+    pub(super) fn of(input: RecoveryInput<'_>, usage: InputUsage) -> Result<Self, VerifyError> {
         // A reader compares only a small input, and its size is not known yet.
-        let depth = if usage == Usage::Read { Depth::WithoutReplay } else { Depth::MatchOnly };
+        let depth = if usage == InputUsage::Read { Depth::WithoutReplay } else { Depth::MatchOnly };
         let mut found = assess(input, Some(As::Database), depth)?;
         let lacks_writes =
             needs_comparison(&found, usage) && compare_with_wal(input, &mut found.report);
@@ -156,9 +156,9 @@ impl Findings {
             .findings
             .iter()
             .filter(|finding| finding.severity >= Severity::Unread)
-            .filter(|finding| usage != Usage::Defragment || !concerns_wal(&finding.cause))
+            .filter(|finding| usage != InputUsage::Defragment || !concerns_wal(&finding.cause))
             .partition(|finding| match finding.cause {
-                Cause::DiffersFromWal if usage == Usage::Defragment => lacks_writes,
+                FindingCause::DiffersFromWal if usage == InputUsage::Defragment => lacks_writes,
                 _ => is_loss(&found, finding, usage),
             });
         let applied = found.report.database.as_ref().and_then(|facts| facts.consistent_index);
@@ -169,65 +169,66 @@ impl Findings {
             path: input.path.to_owned(),
             losses: losses.collect(),
             warnings: warnings(harmless, usage),
-            is_behind_wal: last
-                .map_or(!found.report.has(&Cause::WalMissing), |last| last > applied.unwrap_or(0)),
+            is_behind_wal: last.map_or(!found.report.has(&FindingCause::WalMissing), |last| {
+                last > applied.unwrap_or(0)
+            }),
             database: found.report.database.clone(),
         })
     }
 }
 
 /// Returns whether to compare the rows with their WAL entries, which finds a changed value.
-fn needs_comparison(found: &Examination, usage: Usage) -> bool {
+fn needs_comparison(found: &Examination, usage: InputUsage) -> bool {
     let (Some(database), Some(log)) = (&found.report.database, &found.report.log) else {
         return false;
     };
     let mut damage = found.report.findings.iter().filter(|it| it.severity == Severity::Damaged);
     let is_settled = damage.any(|finding| match &finding.cause {
         // The WAL can show that a client wrote the zeros.
-        Cause::ZeroedValue(_) => false,
+        FindingCause::ZeroedValue(_) => false,
         // A broken or foreign WAL proves nothing about the rows.
-        Cause::IndexBelowSnapshot => usage == Usage::Defragment,
-        cause if concerns_wal(cause) => is_loss(found, finding, Usage::Restore),
+        FindingCause::IndexBelowSnapshot => usage == InputUsage::Defragment,
+        cause if concerns_wal(cause) => is_loss(found, finding, InputUsage::Restore),
         _ => is_loss(found, finding, usage),
     });
     let is_cheap = database.revisions.max(log.records) <= MAX_COMPARED;
     let is_suspect = found.report.verdict() == Severity::Damaged;
-    !is_settled && !found.matches_wal && (usage != Usage::Read || is_cheap || is_suspect)
+    !is_settled && !found.matches_wal && (usage != InputUsage::Read || is_cheap || is_suspect)
 }
 
 /// Returns whether a finding can affect the keys and leases, or the users that `usage` needs.
-fn is_loss(found: &Examination, finding: &Finding, usage: Usage) -> bool {
+fn is_loss(found: &Examination, finding: &Finding, usage: InputUsage) -> bool {
     let cause = &finding.cause;
     if finding.severity != Severity::Damaged {
-        return *cause == Cause::WalEnd;
+        return *cause == FindingCause::WalEnd;
     }
-    if usage == Usage::Defragment && !may_hide_keys(cause) {
+    if usage == InputUsage::Defragment && !may_hide_keys(cause) {
         return false;
     }
     let has_hash = found.report.database.as_ref().is_some_and(|facts| facts.trailer.is_some());
     match cause {
-        Cause::Undecodable(bucket) | Cause::Inconsistent(bucket) => match bucket {
+        FindingCause::Undecodable(bucket) | FindingCause::Inconsistent(bucket) => match bucket {
             Bucket::Key | Bucket::Meta | Bucket::Lease => true,
             // A restore writes new members, a new WAL and a new `.snap` file.
             Bucket::Members | Bucket::MembersRemoved | Bucket::Cluster => false,
             // With a hash, these are the users and roles that the cluster had.
-            _ => matches!(usage, Usage::Serve | Usage::Restore) && !has_hash,
+            _ => matches!(usage, InputUsage::Serve | InputUsage::Restore) && !has_hash,
         },
-        Cause::Membership(_)
-        | Cause::SnapFile
-        | Cause::SnapStore(_)
-        | Cause::WalStartsLate
-        | Cause::Version => false,
+        FindingCause::Membership(_)
+        | FindingCause::SnapFile
+        | FindingCause::SnapStore(_)
+        | FindingCause::WalStartsLate
+        | FindingCause::Version => false,
         // The replay supplies the entries that the database lacks, or it fails.
-        Cause::IndexBelowSnapshot => false,
+        FindingCause::IndexBelowSnapshot => false,
         // The WAL has the transaction that the invalid page may have held.
-        Cause::Structure(Problem::Meta { .. }) => match &found.report.log {
-            Some(log) => usage == Usage::Defragment && !log.exact,
+        FindingCause::Structure(Problem::Meta { .. }) => match &found.report.log {
+            Some(log) => usage == InputUsage::Defragment && !log.exact,
             None => true,
         },
-        Cause::Structure(Problem::Short { in_use, .. }) => !in_use.is_empty(),
+        FindingCause::Structure(Problem::Short { in_use, .. }) => !in_use.is_empty(),
         // Readers do not use the freelist, and writers build a new one.
-        Cause::Structure(
+        FindingCause::Structure(
             Problem::Freelist(_)
             | Problem::FreelistInTree
             | Problem::FreeOutside { .. }
@@ -236,43 +237,43 @@ fn is_loss(found: &Examination, finding: &Finding, usage: Usage) -> bool {
             | Problem::FreeOrder { .. }
             | Problem::Unreachable { .. },
         ) => false,
-        Cause::Wal(Fault::NoSnapshotRecord | Fault::Votes { .. } | Fault::SegmentName { .. }) => {
-            false
-        }
-        Cause::Wal(fault) => !is_applied(found, finding, fault),
+        FindingCause::Wal(
+            Fault::NoSnapshotRecord | Fault::Votes { .. } | Fault::SegmentName { .. },
+        ) => false,
+        FindingCause::Wal(fault) => !is_applied(found, finding, fault),
         _ => true,
     }
 }
 
 /// Returns whether rows may be unreachable. A defragmentation copies any other damage as it is.
-fn may_hide_keys(cause: &Cause) -> bool {
+fn may_hide_keys(cause: &FindingCause) -> bool {
     matches!(
         cause,
-        Cause::Structure(_)
-            | Cause::StaleRoot
-            | Cause::MissingBucket(Bucket::Key)
-            | Cause::Undecodable(Bucket::Key)
-            | Cause::Inconsistent(Bucket::Key)
+        FindingCause::Structure(_)
+            | FindingCause::StaleRoot
+            | FindingCause::MissingBucket(Bucket::Key)
+            | FindingCause::Undecodable(Bucket::Key)
+            | FindingCause::Inconsistent(Bucket::Key)
     )
 }
 
 /// Returns whether a finding is about the WAL or the `.snap` files, and not about the database.
-fn concerns_wal(cause: &Cause) -> bool {
+fn concerns_wal(cause: &FindingCause) -> bool {
     matches!(
         cause,
-        Cause::Wal(_)
-            | Cause::WalEnd
-            | Cause::WalMissing
-            | Cause::WalStartsLate
-            | Cause::NoWalMetadata
-            | Cause::NoHardState
-            | Cause::SnapFile
-            | Cause::SnapStore(_)
-            | Cause::ReceivedDatabase
-            | Cause::IndexBeyondWal(_)
-            | Cause::IndexBelowSnapshot
-            | Cause::IndexMissing
-            | Cause::OtherCluster
+        FindingCause::Wal(_)
+            | FindingCause::WalEnd
+            | FindingCause::WalMissing
+            | FindingCause::WalStartsLate
+            | FindingCause::NoWalMetadata
+            | FindingCause::NoHardState
+            | FindingCause::SnapFile
+            | FindingCause::SnapStore(_)
+            | FindingCause::ReceivedDatabase
+            | FindingCause::IndexBeyondWal(_)
+            | FindingCause::IndexBelowSnapshot
+            | FindingCause::IndexMissing
+            | FindingCause::OtherCluster
     )
 }
 
@@ -293,8 +294,8 @@ fn is_applied(found: &Examination, finding: &Finding, fault: &Fault) -> bool {
     damaged.and_then(|at| segments.get(at + 1)).is_some_and(|next| next.index <= applied)
 }
 
-fn warnings(mut findings: Vec<&Finding>, usage: Usage) -> Vec<String> {
-    let effect = if usage == Usage::Defragment { "hide keys" } else { "affect the keys" };
+fn warnings(mut findings: Vec<&Finding>, usage: InputUsage) -> Vec<String> {
+    let effect = if usage == InputUsage::Defragment { "hide keys" } else { "affect the keys" };
     let describe = |finding: &&Finding| match finding.severity {
         Severity::Unread => locate(finding),
         _ => format!("the input has damage that does not {effect}: {}", locate(finding)),

@@ -1,11 +1,11 @@
 //! Opens the input of a command that reads or rewrites keys, completely or not at all.
 //!
-//! [`open`] takes these steps, and only it constructs a [`Source`]:
+//! [`open`] takes these steps, and only it constructs a [`CheckedInput`]:
 //!
 //! 1. It takes the database's shared lock. A running member is read without any check, because a
 //!    check would copy its whole database.
 //! 2. It runs the checks of `verify`, and keeps each finding that can change the keys as a [`Loss`].
-//!    Any loss that the user has not accepted is a [`Refusal`].
+//!    Any loss that the user has not accepted is a [`RefusedInput`].
 //! 3. It replays the WAL in memory, also if the input names the `db` file beside it. A file that
 //!    ends in a valid SHA-256 is a snapshot, and gets no WAL.
 //!
@@ -20,8 +20,9 @@ mod losses;
 mod open;
 mod replay;
 
-pub(crate) use losses::{LossKind, Refusal};
+pub(crate) use losses::{LossKind, RefusedInput};
 pub(crate) use open::{
-    Accept, Checks, Source, SourceError, Usage, check, decide_uncommitted, describe_lone_file, open,
+    AcceptedLosses, CheckedInput, CheckedInputError, Checks, InputUsage, check, decide_uncommitted,
+    describe_lone_file, open,
 };
 pub(crate) use replay::{describe_end, replay};

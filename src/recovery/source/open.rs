@@ -2,7 +2,7 @@
 
 use std::path::{Path, PathBuf};
 
-use super::losses::{Findings, Loss, LossKind, Refusal};
+use super::losses::{Findings, Loss, LossKind, RefusedInput};
 use super::replay::{describe_end, replay};
 use crate::base::disk::{self, Lockable};
 use crate::format::data_dir::{DataDir, Kind};
@@ -10,12 +10,12 @@ use crate::format::wal;
 use crate::inspect::restored::member_around;
 use crate::inspect::verify::{DatabaseFacts, VerifyError};
 use crate::inspect::{self, Database, OpenError, Opening};
-use crate::recovery::{Input, v2_keys};
-use crate::store::{ReplayEnd, Replayed};
+use crate::recovery::{RecoveryInput, v2_keys};
+use crate::store::{ReplayEnd, ReplayedStore};
 
 /// What the keys are for. This decides which findings are losses.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Usage {
+pub(crate) enum InputUsage {
     /// The member may be running, and its users and roles do not matter.
     Read,
     /// A `db` file beside a broken WAL opens alone, because naming that file is the usual rescue.
@@ -28,7 +28,7 @@ pub(crate) enum Usage {
 
 /// The losses that the user has accepted.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Accept {
+pub(crate) enum AcceptedLosses {
     Nothing,
     WrongHash,
     Everything,
@@ -36,8 +36,8 @@ pub(crate) enum Accept {
 
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct Checks<'a> {
-    pub(crate) usage: Usage,
-    pub(crate) accept: Accept,
+    pub(crate) usage: InputUsage,
+    pub(crate) accept: AcceptedLosses,
     /// Refuse a wrong SHA-256 whatever `accept` says.
     pub(crate) requires_hash: bool,
     /// `None` replays only a stopped member. `Some(false)` ignores the WAL.
@@ -49,10 +49,10 @@ pub(crate) struct Checks<'a> {
 }
 
 impl Checks<'_> {
-    pub(crate) fn new(usage: Usage) -> Self {
+    pub(crate) fn new(usage: InputUsage) -> Self {
         Self {
             usage,
-            accept: Accept::Nothing,
+            accept: AcceptedLosses::Nothing,
             requires_hash: false,
             replay: None,
             include_uncommitted: None,
@@ -65,21 +65,21 @@ impl Checks<'_> {
             return false;
         }
         match self.accept {
-            Accept::Nothing => false,
-            Accept::WrongHash => loss.kind == LossKind::WrongHash,
-            Accept::Everything => true,
+            AcceptedLosses::Nothing => false,
+            AcceptedLosses::WrongHash => loss.kind == LossKind::WrongHash,
+            AcceptedLosses::Everything => true,
         }
     }
 
     fn is_rescue(&self) -> bool {
-        matches!(self.usage, Usage::Serve | Usage::Restore)
+        matches!(self.usage, InputUsage::Serve | InputUsage::Restore)
     }
 }
 
 #[derive(Debug, thiserror::Error)]
-pub(crate) enum SourceError {
+pub(crate) enum CheckedInputError {
     #[error(transparent)]
-    Refused(#[from] Refusal),
+    Refused(#[from] RefusedInput),
     #[error(
         "{}: WAL entry {index} deletes a range of keys, and this member does not know whether the \
          cluster committed it", path.display()
@@ -91,14 +91,14 @@ pub(crate) enum SourceError {
     Unreadable(#[from] VerifyError),
 }
 
-impl From<OpenError> for SourceError {
+impl From<OpenError> for CheckedInputError {
     fn from(error: OpenError) -> Self {
         Self::Unreadable(error.into())
     }
 }
 
 /// An input that has no known loss, or whose losses the user has accepted.
-pub(crate) struct Source {
+pub(crate) struct CheckedInput {
     path: PathBuf,
     file: PathBuf,
     /// The directory whose WAL belongs to the database.
@@ -106,7 +106,7 @@ pub(crate) struct Source {
     wal_dir: Option<PathBuf>,
     is_behind_wal: bool,
     facts: Option<DatabaseFacts>,
-    replayed: Option<Replayed>,
+    replayed: Option<ReplayedStore>,
     includes_uncommitted: bool,
     /// Keeps a server from changing what was checked. `None` if a server has the database.
     lock: Option<Lockable>,
@@ -114,7 +114,7 @@ pub(crate) struct Source {
     pub(crate) warnings: Vec<String>,
 }
 
-impl Source {
+impl CheckedInput {
     /// Returns the path as it was given.
     pub(crate) fn path(&self) -> &Path {
         &self.path
@@ -125,7 +125,7 @@ impl Source {
     }
 
     /// Returns the database with its WAL applied. `None` means that the file is used as it is.
-    pub(crate) fn replayed(&self) -> Option<&Replayed> {
+    pub(crate) fn replayed(&self) -> Option<&ReplayedStore> {
         self.replayed.as_ref()
     }
 
@@ -176,16 +176,20 @@ impl Source {
         path: &Path,
         losses: Vec<Loss>,
         checks: Checks<'_>,
-    ) -> Result<(), Refusal> {
+    ) -> Result<(), RefusedInput> {
         let is_accepted = losses.iter().all(|loss| checks.accepts(loss));
-        match Refusal::new(path, losses) {
+        match RefusedInput::new(path, losses) {
             Some(refusal) if !is_accepted => return Err(refusal),
             accepted => self.warnings.extend(accepted.map(|refusal| refusal.to_string())),
         }
         Ok(())
     }
 
-    fn replay_wal(&mut self, input: Input<'_>, checks: Checks<'_>) -> Result<(), SourceError> {
+    fn replay_wal(
+        &mut self,
+        input: RecoveryInput<'_>,
+        checks: Checks<'_>,
+    ) -> Result<(), CheckedInputError> {
         let end = replay_end(checks.include_uncommitted, self.is_running());
         let mut replayed = match replay(input, end) {
             Ok(replayed) => replayed,
@@ -199,12 +203,13 @@ impl Source {
         };
         // The checks have reported the corruption of a stopped member.
         if let Some(corruption) = &replayed.corruption
-            && checks.accept != Accept::Everything
+            && checks.accept != AcceptedLosses::Everything
         {
             let loss = Loss { kind: LossKind::Wal, text: corruption.clone() };
             self.accept(input.path, vec![loss], checks)?;
         }
-        let is_forced_read = checks.usage == Usage::Read && checks.accept == Accept::Everything;
+        let is_forced_read =
+            checks.usage == InputUsage::Read && checks.accept == AcceptedLosses::Everything;
         if !is_forced_read {
             expect_no_range_delete(&self.path, &replayed, end)?;
         }
@@ -229,18 +234,18 @@ fn replay_end(include_uncommitted: Option<bool>, is_running: bool) -> ReplayEnd 
 
 fn expect_no_range_delete(
     path: &Path,
-    replayed: &Replayed,
+    replayed: &ReplayedStore,
     end: ReplayEnd,
-) -> Result<(), SourceError> {
+) -> Result<(), CheckedInputError> {
     match replayed.uncommitted_writes.and_then(|writes| writes.range_delete) {
         Some(index) if end == ReplayEnd::LastUnlessRangeDelete => {
-            Err(SourceError::UncommittedDelete { path: path.to_owned(), index })
+            Err(CheckedInputError::UncommittedDelete { path: path.to_owned(), index })
         }
         _ => Ok(()),
     }
 }
 
-fn has_uncommitted(replayed: &Replayed) -> bool {
+fn has_uncommitted(replayed: &ReplayedStore) -> bool {
     replayed.uncommitted_writes.is_some_and(|writes| replayed.to > writes.after)
 }
 
@@ -248,9 +253,9 @@ fn has_uncommitted(replayed: &Replayed) -> bool {
 ///
 /// Returns `None` if the input has no such writes, or is too damaged to replay.
 pub(crate) fn decide_uncommitted(
-    input: Input<'_>,
+    input: RecoveryInput<'_>,
     is_running: bool,
-) -> Result<Option<bool>, SourceError> {
+) -> Result<Option<bool>, CheckedInputError> {
     let end = replay_end(None, is_running);
     let Ok(replayed) = replay(input, end) else { return Ok(None) };
     expect_no_range_delete(input.path, &replayed, end)?;
@@ -258,7 +263,10 @@ pub(crate) fn decide_uncommitted(
 }
 
 /// Opens a snapshot, a database or a data directory. The module's docs list the steps.
-pub(crate) fn open(input: Input<'_>, checks: Checks<'_>) -> Result<Source, SourceError> {
+pub(crate) fn open(
+    input: RecoveryInput<'_>,
+    checks: Checks<'_>,
+) -> Result<CheckedInput, CheckedInputError> {
     let mut source = check(input, checks)?;
     // A replay builds the index of all keys, which a reader of an up-to-date file does not need.
     let is_needed = checks.replay.unwrap_or(source.is_behind_wal || checks.is_rescue());
@@ -267,21 +275,24 @@ pub(crate) fn open(input: Input<'_>, checks: Checks<'_>) -> Result<Source, Sourc
         && is_needed
         && !inspect::lacks_key_bucket(&source.file)
     {
-        source.replay_wal(Input { path: &member, ..input }, checks)?;
+        source.replay_wal(RecoveryInput { path: &member, ..input }, checks)?;
     }
     Ok(source)
 }
 
 /// Like [`open`], without the replay, for a caller that reads the WAL itself or does not need it.
-pub(crate) fn check(input: Input<'_>, checks: Checks<'_>) -> Result<Source, SourceError> {
+pub(crate) fn check(
+    input: RecoveryInput<'_>,
+    checks: Checks<'_>,
+) -> Result<CheckedInput, CheckedInputError> {
     let kind = Kind::with_database(input.path).map_err(VerifyError::from)?;
     let file = kind.file();
     let is_directory = matches!(kind, Kind::DataDir(_));
     if is_directory && matches!(file.try_exists(), Ok(false)) {
         // No flag can accept this loss, so the refusal does not depend on `checks`.
-        return Err(Refusal::without_database(input.path, &file).into());
+        return Err(RefusedInput::without_database(input.path, &file).into());
     }
-    let mut source = Source {
+    let mut source = CheckedInput {
         path: input.path.to_owned(),
         lock: lock(&file, input.opening, checks)?,
         file,
@@ -309,7 +320,7 @@ pub(crate) fn check(input: Input<'_>, checks: Checks<'_>) -> Result<Source, Sour
     }
     let mut found = find_losses(input, &mut source, checks)?;
     found.losses.extend(checks.omitted.map(Loss::omission));
-    if checks.usage == Usage::Restore && is_directory {
+    if checks.usage == InputUsage::Restore && is_directory {
         match input.open(|_, log| log.as_ref().map_or(Ok(0), v2_keys::count)) {
             Ok(0) => {}
             Ok(count) => {
@@ -330,7 +341,7 @@ fn lock(
     file: &Path,
     opening: &Opening,
     checks: Checks<'_>,
-) -> Result<Option<Lockable>, SourceError> {
+) -> Result<Option<Lockable>, CheckedInputError> {
     let handle = disk::open_read_only(file).map_err(OpenError::from)?;
     let is_locked = match opening.timeout {
         Some(timeout) if !checks.is_rescue() => {
@@ -339,19 +350,19 @@ fn lock(
         _ => handle.try_lock_shared(file),
     };
     match is_locked {
-        Ok(is_locked) if is_locked || checks.usage == Usage::Read => {
+        Ok(is_locked) if is_locked || checks.usage == InputUsage::Read => {
             Ok(is_locked.then_some(handle))
         }
-        Ok(_) => Err(SourceError::InUse { file: file.to_owned() }),
-        Err(disk::Error::Locked { file }) if checks.usage != Usage::Read => {
-            Err(SourceError::InUse { file })
+        Ok(_) => Err(CheckedInputError::InUse { file: file.to_owned() }),
+        Err(disk::Error::Locked { file }) if checks.usage != InputUsage::Read => {
+            Err(CheckedInputError::InUse { file })
         }
         Err(error) => Err(OpenError::from(error).into()),
     }
 }
 
 /// Returns the `member` directory around a database file, unless its WAL is missing.
-fn member_with_wal(input: Input<'_>, source: &mut Source) -> Option<PathBuf> {
+fn member_with_wal(input: RecoveryInput<'_>, source: &mut CheckedInput) -> Option<PathBuf> {
     let member = member_around(input.path)?;
     let directory = DataDir::open(&member).ok()?.with_wal_in(input.wal_dir);
     if input.wal_dir.is_some() || !matches!(wal::has_segments(directory.wal()), Ok(false)) {
@@ -365,13 +376,13 @@ fn member_with_wal(input: Input<'_>, source: &mut Source) -> Option<PathBuf> {
 }
 
 fn find_losses(
-    input: Input<'_>,
-    source: &mut Source,
+    input: RecoveryInput<'_>,
+    source: &mut CheckedInput,
     checks: Checks<'_>,
 ) -> Result<Findings, VerifyError> {
-    let alone = || Findings::of(Input { path: &source.file, ..input }, checks.usage);
+    let alone = || Findings::of(RecoveryInput { path: &source.file, ..input }, checks.usage);
     let Some(member) = &source.member else { return alone() };
-    let mut found = Findings::of(Input { path: member, ..input }, checks.usage)?;
+    let mut found = Findings::of(RecoveryInput { path: member, ..input }, checks.usage)?;
     if !checks.is_rescue() || input.path.is_dir() {
         return Ok(found);
     }

@@ -3,8 +3,8 @@
 use crate::base::disk;
 use crate::format::data_dir::DataDir;
 use crate::inspect::{self, OpenError};
-use crate::recovery::Input;
-use crate::store::{self, ReplayEnd, ReplayError, ReplayOptions, Replayed};
+use crate::recovery::RecoveryInput;
+use crate::store::{self, ReplayEnd, ReplayError, ReplayOptions, ReplayedStore};
 
 /// How often a running member is read before an error counts.
 const LIVE_ATTEMPTS: usize = 3;
@@ -18,8 +18,8 @@ pub(crate) enum Error {
 }
 
 /// Replays a data directory without checking it. A running member's database is copied first.
-pub(crate) fn replay(input: Input<'_>, end: ReplayEnd) -> Result<Replayed, Error> {
-    let Input { path, wal_dir, opening } = input;
+pub(crate) fn replay(input: RecoveryInput<'_>, end: ReplayEnd) -> Result<ReplayedStore, Error> {
+    let RecoveryInput { path, wal_dir, opening } = input;
     let directory = DataDir::open(path).map_err(ReplayError::from)?.with_wal_in(wal_dir);
     let options = ReplayOptions { no_mmap: opening.no_mmap, wait: opening.timeout };
     let file = match store::replay_onto(&directory, None, options, end) {
@@ -38,7 +38,7 @@ pub(crate) fn replay(input: Input<'_>, end: ReplayEnd) -> Result<Replayed, Error
 }
 
 /// Says what the replay did with the writes that are not known to be committed, if there are any.
-pub(crate) fn describe_end(replayed: &Replayed) -> Option<String> {
+pub(crate) fn describe_end(replayed: &ReplayedStore) -> Option<String> {
     let committed = replayed.uncommitted_writes?.after;
     let action = if replayed.to > committed { "included" } else { "left out" };
     Some(format!(

@@ -7,22 +7,22 @@ use super::members::Members;
 use super::position::Position;
 use super::trust::{PartialProof, Trust, judge};
 use super::writes::AFTER_WAL;
-use super::{Coverage, Logs, Sources, overlap};
+use super::{CombinedSources, Logs, TreeCoverage, overlap};
 use crate::format::bolt::{Metas, trailer};
 use crate::format::schema::{Bucket, quorum};
 use crate::pb::etcdserverpb::alarm_request::AlarmAction;
 use crate::recovery::Error;
 use crate::recovery::buckets::{AUTH, Buckets};
-use crate::recovery::database::{Database, Distrust, Tree};
-use crate::recovery::log::Log;
-use crate::recovery::rows::{Source, Table};
+use crate::recovery::database::{DatabaseDistrust, RecoveredDatabase, RecoveredTree};
+use crate::recovery::log::WalIndex;
+use crate::recovery::rows::{RowSource, Table};
 use crate::recovery::span::{Span, union};
 use crate::store::auth::AuthChange;
 
 pub(super) struct Base<'i> {
     path: &'i Path,
     pub(super) table: Table<'i>,
-    pub(super) trees: Vec<Tree>,
+    pub(super) trees: Vec<RecoveredTree>,
     pub(super) buckets: Buckets,
     pub(super) logs: Logs,
     /// A tool wrote the file in one transaction, so it may be from a continuous backup.
@@ -62,12 +62,14 @@ struct ProvenState {
 }
 
 impl<'i> Base<'i> {
-    fn read((path, image, log): Opened<'i>, distrust: Distrust) -> Result<Self, Error> {
+    fn read((path, image, log): Opened<'i>, distrust: DatabaseDistrust) -> Result<Self, Error> {
         let distrust = match distrust {
-            Distrust::Damaged | Distrust::All => Distrust::Damaged,
-            Distrust::None | Distrust::Compaction | Distrust::Rows => Distrust::None,
+            DatabaseDistrust::Damaged | DatabaseDistrust::All => DatabaseDistrust::Damaged,
+            DatabaseDistrust::None | DatabaseDistrust::Compaction | DatabaseDistrust::Rows => {
+                DatabaseDistrust::None
+            }
         };
-        let Database { rows, mut trees, buckets, mut damaged, .. } =
+        let RecoveredDatabase { rows, mut trees, buckets, mut damaged, .. } =
             read_database(image, log.as_ref(), distrust);
         let mut logs = Logs::default();
         if let Some(log) = log.filter(|log| log.last_index() > 0) {
@@ -105,7 +107,7 @@ impl<'i> Base<'i> {
 
     /// Marks the users, roles and leases as damaged, because they cannot be rewound like the keys.
     fn distrust_buckets(&mut self) {
-        for Tree { buckets, .. } in &mut self.trees {
+        for RecoveredTree { buckets, .. } in &mut self.trees {
             for bucket in [Bucket::AuthUsers, Bucket::AuthRoles, Bucket::Lease] {
                 if !buckets.get(bucket).is_empty() {
                     buckets.damaged.insert(bucket);
@@ -129,12 +131,12 @@ impl<'i> Base<'i> {
     }
 }
 
-impl<'i> Sources<'i> {
+impl<'i> CombinedSources<'i> {
     /// Adds the proven bases first, because each of them can prove another.
     pub(super) fn add_bases(
         &mut self,
         opened: Vec<Opened<'i>>,
-        distrust: Distrust,
+        distrust: DatabaseDistrust,
         wanted: Option<i64>,
     ) -> Result<(), Error> {
         let bases = opened.into_iter().map(|base| Base::read(base, distrust));
@@ -263,7 +265,7 @@ impl<'i> Sources<'i> {
         let index = base.trees.iter().filter_map(|tree| tree.index).max();
         self.last_index = before.max(index.unwrap_or(0));
         if let Some(log) = base.logs.all.pop() {
-            let own_end = self.logs.all.iter().map(Log::last_index).max().unwrap_or(0);
+            let own_end = self.logs.all.iter().map(WalIndex::last_index).max().unwrap_or(0);
             let end_problem = log.end_problem(index, base.damaged);
             let is_longest = log.last_index() > own_end && log.last_index() >= self.last_index;
             if is_longest {
@@ -286,14 +288,14 @@ impl<'i> Sources<'i> {
         }
         let first = self.trees.len();
         let file = self.table.files.len() as u8;
-        self.trees.extend(base.trees.into_iter().map(|tree| Tree { file, ..tree }));
+        self.trees.extend(base.trees.into_iter().map(|tree| RecoveredTree { file, ..tree }));
         for row in &mut base.table.rows {
             row.file = file;
             row.trees <<= first;
-            row.source = row.source.max(Source::Base);
+            row.source = row.source.max(RowSource::Base);
         }
         self.table.files.append(&mut base.table.files);
-        let coverage = Coverage::new(&self.trees);
+        let coverage = TreeCoverage::new(&self.trees);
         let trees = u32::MAX << first;
         self.conflicts.extend(overlap::merge(&mut self.table, &coverage, base.table.rows, trees)?);
         self.conflicts.sort_by_key(|(kept, _)| kept.revision());
@@ -304,7 +306,7 @@ impl<'i> Sources<'i> {
     }
 
     /// A continuous backup has the users and the alarms of its snapshot, not those of entry `index`.
-    fn update_rules(&self, tree: &mut Tree, index: u64) -> Result<(), Error> {
+    fn update_rules(&self, tree: &mut RecoveredTree, index: u64) -> Result<(), Error> {
         let stored = tree.index.unwrap_or(0);
         let buckets = &mut tree.buckets;
         let known = buckets.auth_revision();
@@ -329,7 +331,7 @@ impl<'i> Sources<'i> {
     ///
     /// One whole WAL may belong to a member that lagged behind. An acknowledged write is in the
     /// WALs of a quorum, so it is found only if the other voters cannot form one.
-    fn note_whole_log(&mut self, log: &Log, buckets: &Buckets) {
+    fn note_whole_log(&mut self, log: &WalIndex, buckets: &Buckets) {
         let voters = log.voters(buckets);
         self.whole_logs.extend(log.summary.metadata.map(|metadata| metadata.node_id));
         let others = voters.difference(&self.whole_logs).count();

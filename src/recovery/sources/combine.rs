@@ -10,22 +10,24 @@ use super::writes::Match;
 use crate::base::disk::Image;
 use crate::format::schema::Bucket;
 use crate::recovery::buckets::Buckets;
-use crate::recovery::database::{Database, Distrust, Loss, MAX_TREES, Tree};
-use crate::recovery::log::{Log, Tail};
+use crate::recovery::database::{
+    DatabaseDistrust, LostPages, MAX_TREES, RecoveredDatabase, RecoveredTree,
+};
+use crate::recovery::log::{Tail, WalIndex};
 use crate::recovery::rows::{Row, Table};
 use crate::recovery::span::Span;
-use crate::recovery::{Error, Input, SalvageBase};
-use crate::store::Op;
+use crate::recovery::{Error, RecoveryInput, SalvageBase};
+use crate::store::RequestOperation;
 
 /// A row has one bit for each tree.
 pub(crate) const MAX_BASES: usize = u32::BITS as usize / MAX_TREES - 1;
 
 /// Everything that the input and its bases hold.
 #[derive(Default)]
-pub(in crate::recovery) struct Sources<'i> {
+pub(in crate::recovery) struct CombinedSources<'i> {
     pub(in crate::recovery) table: Table<'i>,
     /// The trees of the input, newest first, and then those of the bases.
-    pub(in crate::recovery) trees: Vec<Tree>,
+    pub(in crate::recovery) trees: Vec<RecoveredTree>,
     pub(in crate::recovery) logs: Logs,
     /// The buckets of the newest source.
     pub(in crate::recovery) buckets: Buckets,
@@ -42,9 +44,9 @@ pub(in crate::recovery) struct Sources<'i> {
     pub(in crate::recovery) uncommitted: Option<(usize, RangeInclusive<u64>)>,
     /// Each row that was kept, with a different copy that another source has.
     pub(in crate::recovery) conflicts: Vec<(Row, Row)>,
-    /// These four are the fields of the input's [`Database`].
+    /// These four are the fields of the input's [`RecoveredDatabase`].
     pub(in crate::recovery) damaged: bool,
-    pub(in crate::recovery) losses: Vec<Loss>,
+    pub(in crate::recovery) losses: Vec<LostPages>,
     pub(in crate::recovery) free_rows: Vec<Row>,
     pub(in crate::recovery) spanned: Vec<Span>,
     /// The input's database was left out, because it belongs to another cluster than the WAL.
@@ -59,23 +61,23 @@ pub(in crate::recovery) struct Sources<'i> {
 }
 
 /// The path, database and WAL of one source.
-pub(super) type Opened<'i> = (&'i Path, &'i dyn Image, Option<Log>);
+pub(super) type Opened<'i> = (&'i Path, &'i dyn Image, Option<WalIndex>);
 
-impl<'i> Sources<'i> {
+impl<'i> CombinedSources<'i> {
     /// Calls `read` while all files are open. The bases need proof up to the `wanted` revision.
     pub(in crate::recovery) fn open<T>(
-        input: Input<'_>,
+        input: RecoveryInput<'_>,
         bases: &[SalvageBase],
-        distrust: Distrust,
+        distrust: DatabaseDistrust,
         wanted: Option<i64>,
-        read: impl FnOnce(Sources<'_>) -> Result<T, Error>,
+        read: impl FnOnce(CombinedSources<'_>) -> Result<T, Error>,
     ) -> Result<T, Error> {
         if bases.len() > MAX_BASES {
             return Err(Error::TooManyBases);
         }
         input.open(|image, log| {
             open_bases(input, bases, Vec::new(), |bases| {
-                let mut sources = Sources::new(image, log, distrust)?;
+                let mut sources = CombinedSources::new(image, log, distrust)?;
                 sources.add_bases(bases, distrust, wanted)?;
                 sources.find_uncommitted()?;
                 read(sources)
@@ -107,7 +109,7 @@ impl<'i> Sources<'i> {
     }
 
     /// Returns whether a tree and the WAL after it hold the `wanted` revision, or else the last one.
-    pub(in crate::recovery) fn suffices(&self, tree: &Tree, wanted: Option<i64>) -> bool {
+    pub(in crate::recovery) fn suffices(&self, tree: &RecoveredTree, wanted: Option<i64>) -> bool {
         tree.index.is_some_and(|index| self.reaches(index))
             && wanted.is_none_or(|wanted| tree.compacted <= wanted)
     }
@@ -130,7 +132,11 @@ impl<'i> Sources<'i> {
         Some(Match { index: tree.index?, revision: tree.revision.exact()? })
     }
 
-    fn new(image: &'i dyn Image, mut log: Option<Log>, distrust: Distrust) -> Result<Self, Error> {
+    fn new(
+        image: &'i dyn Image,
+        mut log: Option<WalIndex>,
+        distrust: DatabaseDistrust,
+    ) -> Result<Self, Error> {
         let mut database = read_database(image, log.as_ref(), distrust);
         let mut problems = Vec::new();
         let mut omits_database = false;
@@ -142,7 +148,7 @@ impl<'i> Sources<'i> {
             })?;
             omits_database = has_keys;
             if has_keys {
-                database = Database::lost();
+                database = RecoveredDatabase::lost();
                 log = Some(other);
                 problems.push(format!(
                     "{mismatch}, so only the WAL was used; to recover the database instead, \
@@ -152,8 +158,16 @@ impl<'i> Sources<'i> {
                 problems.push(format!("{mismatch}, so only the database was used"));
             }
         }
-        let Database { rows, trees, buckets, losses, free_rows, spanned, is_current, damaged } =
-            database;
+        let RecoveredDatabase {
+            rows,
+            trees,
+            buckets,
+            losses,
+            free_rows,
+            spanned,
+            is_current,
+            damaged,
+        } = database;
         let index = trees.iter().filter_map(|tree| tree.index).max();
         let end_problem = if is_current {
             None
@@ -198,7 +212,7 @@ impl<'i> Sources<'i> {
         Ok(sources)
     }
 
-    pub(super) fn add_log(&mut self, log: Log, buckets: &Buckets) {
+    pub(super) fn add_log(&mut self, log: WalIndex, buckets: &Buckets) {
         self.members.extend(log.summary.metadata.map(|metadata| metadata.node_id));
         self.members.extend(log.voters(buckets));
         self.members.extend(log.summary.changes.iter().map(|change| change.node));
@@ -209,12 +223,12 @@ impl<'i> Sources<'i> {
 
     /// Returns whether the entry of `log` at `last_index` can have written the last row. etcd 3.4
     /// stores no term, so nothing else shows that a database continues this log.
-    fn ends_like(&self, log: &Log) -> Result<bool, Error> {
+    fn ends_like(&self, log: &WalIndex) -> Result<bool, Error> {
         let Some(row) = self.table.rows.last() else { return Ok(true) };
         let mut matches = Ok(true);
         log.each_request(self.last_index..=self.last_index, |_, request| {
             let mut has_write = false;
-            Op::of(request).each_write(&mut |_| has_write = true);
+            RequestOperation::of(request).each_write(&mut |_| has_write = true);
             if has_write {
                 matches = self.table.is_written_by(row, request);
             }
@@ -247,15 +261,23 @@ impl<'i> Sources<'i> {
 ///
 /// If the file is missing, a failed start of etcd 3.4 creates an empty one. That file does not show
 /// that a restored snapshot had no keys.
-pub(super) fn read_database(image: &dyn Image, log: Option<&Log>, distrust: Distrust) -> Database {
-    let database = Database::read(image, log.map(Log::last_index), distrust);
+pub(super) fn read_database(
+    image: &dyn Image,
+    log: Option<&WalIndex>,
+    distrust: DatabaseDistrust,
+) -> RecoveredDatabase {
+    let database = RecoveredDatabase::read(image, log.map(WalIndex::last_index), distrust);
     let is_new =
         database.rows.is_empty() && database.trees.first().is_some_and(|it| it.index == Some(0));
-    if is_new && log.is_some_and(|log| log.summary.restored) { Database::lost() } else { database }
+    if is_new && log.is_some_and(|log| log.summary.restored) {
+        RecoveredDatabase::lost()
+    } else {
+        database
+    }
 }
 
 fn open_bases<T>(
-    input: Input<'_>,
+    input: RecoveryInput<'_>,
     bases: &[SalvageBase],
     opened: Vec<Opened<'_>>,
     read: impl FnOnce(Vec<Opened<'_>>) -> Result<T, Error>,
@@ -273,7 +295,7 @@ fn member_ids(buckets: &Buckets) -> BTreeSet<u64> {
     buckets.members().map(|member| member.id).chain(buckets.removed_members()).collect()
 }
 
-fn is_other_cluster(database: &Database, log: &Log) -> bool {
+fn is_other_cluster(database: &RecoveredDatabase, log: &WalIndex) -> bool {
     let buckets = &database.buckets;
     let members = member_ids(&database.buckets);
     // etcd 3.4, which stores no term, keeps the old members after a restore.
@@ -283,5 +305,5 @@ fn is_other_cluster(database: &Database, log: &Log) -> bool {
         && !members.is_empty()
         && log.summary.metadata.is_some_and(|metadata| !members.contains(&metadata.node_id))
         // A database from before this member joined has only the other voters.
-        && (log.voters(&Database::lost().buckets).is_disjoint(&members))
+        && (log.voters(&RecoveredDatabase::lost().buckets).is_disjoint(&members))
 }

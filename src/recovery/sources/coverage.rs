@@ -1,18 +1,18 @@
 //! Says what the absence of a row proves.
 
-use crate::recovery::database::Tree;
+use crate::recovery::database::RecoveredTree;
 use crate::recovery::rows::Row;
 use crate::recovery::span::{Span, UNBOUNDED};
 
 /// The revisions that the trees cover, and how far each range is compacted.
-pub(in crate::recovery) struct Coverage<'s> {
-    trees: &'s [Tree],
+pub(in crate::recovery) struct TreeCoverage<'s> {
+    trees: &'s [RecoveredTree],
     /// Adjacent ranges from revision 2 on, each with its horizon.
     pieces: Vec<(Span, i64)>,
 }
 
-impl<'s> Coverage<'s> {
-    pub(in crate::recovery) fn new(trees: &'s [Tree]) -> Self {
+impl<'s> TreeCoverage<'s> {
+    pub(in crate::recovery) fn new(trees: &'s [RecoveredTree]) -> Self {
         let mut starts = vec![2, UNBOUNDED + 1];
         for tree in trees {
             starts.push(tree.compacted + 1);
@@ -71,7 +71,7 @@ impl<'s> Coverage<'s> {
         }) || self.horizon(span) == 0
     }
 
-    pub(in crate::recovery) fn select(&self, bits: u32) -> impl Iterator<Item = &Tree> {
+    pub(in crate::recovery) fn select(&self, bits: u32) -> impl Iterator<Item = &RecoveredTree> {
         (0..self.trees.len()).filter(move |bit| bits >> bit & 1 == 1).map(|bit| &self.trees[bit])
     }
 }

@@ -9,19 +9,19 @@ use crate::format::wal::Entry;
 use crate::pb::etcdserverpb::InternalRaftRequest;
 use crate::recovery::Error;
 use crate::recovery::buckets::Buckets;
-use crate::recovery::database::Tree;
-use crate::recovery::log::Log;
+use crate::recovery::database::RecoveredTree;
+use crate::recovery::log::WalIndex;
 
 #[derive(Default)]
 pub(in crate::recovery) struct Logs {
-    pub(in crate::recovery) all: Vec<Log>,
+    pub(in crate::recovery) all: Vec<WalIndex>,
     /// The number of the log that supplies each entry.
     pieces: RangeInclusiveMap<u64, usize>,
 }
 
 impl Logs {
     /// Adds the committed entries that the earlier logs lack.
-    pub(super) fn add(&mut self, log: Log, buckets: &Buckets) {
+    pub(super) fn add(&mut self, log: WalIndex, buckets: &Buckets) {
         let committed = log.committed(buckets);
         self.all.push(log);
         self.extend(self.all.len() - 1, 0..=committed);
@@ -40,7 +40,7 @@ impl Logs {
     /// number of entries that both have.
     pub(super) fn compare(
         &self,
-        other: &Log,
+        other: &WalIndex,
         range: RangeInclusive<u64>,
     ) -> Result<Result<u64, u64>, Error> {
         let digest = |entry: &Entry<'_>| (entry.term, crc32c::crc32c(entry.data()));
@@ -61,7 +61,7 @@ impl Logs {
     }
 
     /// Returns the log that raft would prefer in an election, and its number.
-    pub(super) fn newest(&self) -> Option<(usize, &Log)> {
+    pub(super) fn newest(&self) -> Option<(usize, &WalIndex)> {
         let logs = self.all.iter().enumerate().rev();
         logs.max_by_key(|(_, log)| (log.summary.term, log.last_index()))
     }
@@ -80,7 +80,7 @@ impl Logs {
     }
 
     /// Returns false if the entry at the index of a tree has another term than the tree.
-    pub(super) fn has_term_of(&self, tree: &Tree) -> Result<bool, Error> {
+    pub(super) fn has_term_of(&self, tree: &RecoveredTree) -> Result<bool, Error> {
         let index = tree.index.unwrap_or(0);
         let mut agrees = true;
         self.each_entry(index..=index, |entry| {
@@ -91,7 +91,7 @@ impl Logs {
     }
 
     /// Returns whether the last run of entries continues a tree.
-    pub(in crate::recovery) fn continues(&self, tree: &Tree) -> bool {
+    pub(in crate::recovery) fn continues(&self, tree: &RecoveredTree) -> bool {
         self.run_start(self.last_index()).is_some_and(|start| tree.index >= Some(start - 1))
     }
 

@@ -13,7 +13,7 @@ mod position;
 mod trust;
 mod writes;
 
+pub(super) use combine::CombinedSources;
 pub(crate) use combine::MAX_BASES;
-pub(super) use combine::Sources;
-pub(super) use coverage::Coverage;
+pub(super) use coverage::TreeCoverage;
 pub(super) use logs::Logs;

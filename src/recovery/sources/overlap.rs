@@ -1,6 +1,6 @@
 //! Merges the rows of a base into the table.
 
-use super::Coverage;
+use super::TreeCoverage;
 use crate::recovery::Error;
 use crate::recovery::links::{NEVER, link};
 use crate::recovery::rows::{self, Row, Table};
@@ -9,7 +9,7 @@ use crate::recovery::rows::{self, Row, Table};
 /// of the base.
 pub(super) fn merge(
     table: &mut Table<'_>,
-    coverage: &Coverage<'_>,
+    coverage: &TreeCoverage<'_>,
     mut rows: Vec<Row>,
     base: u32,
 ) -> Result<Vec<(Row, Row)>, Error> {

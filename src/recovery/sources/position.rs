@@ -7,11 +7,11 @@
 //! requests then count as recorded up to the first one that the backup cannot have. A request that
 //! failed looks like such a one, so the result is never complete.
 
-use super::Sources;
+use super::CombinedSources;
 use super::base::Base;
 use super::writes::{AFTER_WAL, Match, Writes};
 use crate::recovery::Error;
-use crate::recovery::database::Tree;
+use crate::recovery::database::RecoveredTree;
 
 /// Fewer puts than this can match, or fail, by chance.
 pub(super) const MIN_PUTS: usize = 3;
@@ -42,7 +42,11 @@ pub(super) struct Trace {
 
 /// Finds the newest writes that a base shares with the WAL. Returns `None` if it shares none, or if
 /// the match can be a coincidence.
-pub(super) fn trace(input: &Sources, base: &Base, writes: &Writes) -> Result<Option<Trace>, Error> {
+pub(super) fn trace(
+    input: &CombinedSources,
+    base: &Base,
+    writes: &Writes,
+) -> Result<Option<Trace>, Error> {
     let puts: Vec<_> = writes.shared(0..=base.highest_index()).take(MIN_PUTS).collect();
     let fits_the_others = |put: &&Match| puts.iter().all(|other| put.can_follow(other));
     let Some(&put) = puts.iter().find(fits_the_others) else { return Ok(None) };
@@ -79,7 +83,7 @@ fn has_puts_around(base: &Base, writes: &Writes, put: Match, has_enough_puts: bo
 }
 
 /// Returns whether the newest shared `puts` and the end of the base can follow each other.
-fn fit_each_other(input: &Sources, base: &Base, puts: &[Match]) -> bool {
+fn fit_each_other(input: &CombinedSources, base: &Base, puts: &[Match]) -> bool {
     let oldest = puts.get(MIN_PUTS - 1);
     let has_entries_between = oldest.is_some_and(|put| input.reaches(put.index));
     if !has_entries_between && !input.has_whole_wal() {
@@ -96,7 +100,7 @@ fn fit_each_other(input: &Sources, base: &Base, puts: &[Match]) -> bool {
 
 /// Decides at which entry of the input's WAL a base stands. The strongest evidence comes first.
 pub(super) fn find(
-    input: &Sources<'_>,
+    input: &CombinedSources<'_>,
     base: &Base<'_>,
     writes: &Writes<'_>,
     trace: Option<Trace>,
@@ -143,7 +147,7 @@ pub(super) fn find(
 
 /// The evidence about the position of one base.
 struct Search<'a> {
-    input: &'a Sources<'a>,
+    input: &'a CombinedSources<'a>,
     base: &'a Base<'a>,
     writes: &'a Writes<'a>,
     trace: Option<Trace>,
@@ -264,7 +268,7 @@ impl Search<'_> {
 }
 
 /// Returns whether the entries between two trees can account for their revisions.
-fn is_reachable(own: &Tree, base: &Tree) -> bool {
+fn is_reachable(own: &RecoveredTree, base: &RecoveredTree) -> bool {
     own.index.zip(base.index).is_none_or(|(at, index)| {
         let (from, to) = if at < index { (own, base) } else { (base, own) };
         let added = to.revision.minus(from.revision);

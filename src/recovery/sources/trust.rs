@@ -8,12 +8,12 @@
 //! rollback, the input has no write of its own since then, or a rollback abandoned only changes to
 //! users, roles or leases.
 
-use super::Sources;
+use super::CombinedSources;
 use super::base::Base;
 use super::position::{self, MIN_PUTS, Position, Trace};
 use super::writes::{Match, Writes};
 use crate::recovery::Error;
-use crate::recovery::log::Log;
+use crate::recovery::log::WalIndex;
 use crate::recovery::rows::Table;
 use crate::store::auth::AuthChange;
 
@@ -34,7 +34,11 @@ pub(super) struct PartialProof {
 
 /// Compares a base with the input and the bases that are proven so far. `wanted` is the revision
 /// to recover, if that is not the last one.
-pub(super) fn judge(input: &Sources, base: &Base, wanted: Option<i64>) -> Result<Trust, Error> {
+pub(super) fn judge(
+    input: &CombinedSources,
+    base: &Base,
+    wanted: Option<i64>,
+) -> Result<Trust, Error> {
     if let Some(trust) = judge_by_wal(input, base)? {
         return Ok(trust);
     }
@@ -78,9 +82,9 @@ pub(super) fn judge(input: &Sources, base: &Base, wanted: Option<i64>) -> Result
 }
 
 /// Judges a base by its own WAL. Returns `None` if it has none, or if the two WALs do not overlap.
-fn judge_by_wal(input: &Sources, base: &Base) -> Result<Option<Trust>, Error> {
+fn judge_by_wal(input: &CombinedSources, base: &Base) -> Result<Option<Trust>, Error> {
     let Some(log) = base.logs.all.first() else { return Ok(None) };
-    let cluster_id = |log: &Log| log.summary.metadata.map(|metadata| metadata.cluster_id);
+    let cluster_id = |log: &WalIndex| log.summary.metadata.map(|metadata| metadata.cluster_id);
     if let Some(own) = input.logs.all.iter().find_map(cluster_id)
         && let Some(other) = cluster_id(log)
         && own != other
@@ -108,7 +112,7 @@ fn last_proven_write(base: &Base, writes: &Writes, trace: Trace, is_older: bool)
 /// Returns the shared put to which an unproven base is rewound, so that its later writes do not
 /// replace those of the WAL.
 fn find_fork(
-    input: &Sources,
+    input: &CombinedSources,
     base: &Base,
     writes: &Writes,
     trace: Trace,
@@ -134,7 +138,7 @@ fn find_fork(
 /// Returns whether the WAL lacks an auth change that the base made after the shared put. A replay
 /// from that base would deny every later write.
 fn has_other_auth(
-    input: &Sources,
+    input: &CombinedSources,
     base: &Base,
     writes: &Writes,
     trace: Option<Trace>,
@@ -157,7 +161,7 @@ fn has_other_auth(
 
 /// Returns whether a base has the last writes of the input, in its rows or in its WAL.
 fn continues(
-    input: &Sources,
+    input: &CombinedSources,
     base: &Base,
     writes: &Writes,
     logged: Option<Match>,

@@ -7,9 +7,9 @@ use std::ops::RangeInclusive;
 use super::Logs;
 use crate::pb::etcdserverpb::InternalRaftRequest;
 use crate::recovery::Error;
-use crate::recovery::database::Tree;
+use crate::recovery::database::RecoveredTree;
 use crate::recovery::rows::{Row, Table};
-use crate::store::Op;
+use crate::store::RequestOperation;
 
 /// Stands for any entry after the end of the WAL.
 pub(super) const AFTER_WAL: u64 = u64::MAX;
@@ -65,10 +65,14 @@ impl<'a> Writes<'a> {
     pub(super) fn read(table: &'a Table, other: &Table, logs: &'a Logs) -> Result<Self, Error> {
         let mut logged = Vec::new();
         logs.each_request(0..=u64::MAX, |index, request| {
-            Op::of(request).each_write(&mut |op| match op {
-                Op::Put(put) => logged.push((digest(&put.key, Some(&put.value)), index)),
-                Op::DeleteRange(delete) => logged.push((digest(&delete.key, None), index)),
-                Op::LeaseRevoke(_) => logged.push(([0, 0], index)),
+            RequestOperation::of(request).each_write(&mut |op| match op {
+                RequestOperation::Put(put) => {
+                    logged.push((digest(&put.key, Some(&put.value)), index))
+                }
+                RequestOperation::DeleteRange(delete) => {
+                    logged.push((digest(&delete.key, None), index))
+                }
+                RequestOperation::LeaseRevoke(_) => logged.push(([0, 0], index)),
                 _ => {}
             });
             Ok(())
@@ -123,7 +127,7 @@ impl<'a> Writes<'a> {
     }
 
     /// Returns the entry before the first request that the rows lack, or else [`AFTER_WAL`].
-    pub(super) fn latest_end(&self, tree: &Tree) -> Result<u64, Error> {
+    pub(super) fn latest_end(&self, tree: &RecoveredTree) -> Result<u64, Error> {
         let (row, shared) = self.shared.last().map_or((0, 0), |it| (it.0 + 1, it.1));
         let after = shared.max(tree.index.unwrap_or(0));
         let end = tree.revision.low;
@@ -139,18 +143,22 @@ impl<'a> Writes<'a> {
         self.logs.each_request(after + 1..=u64::MAX, |index, request| {
             // Only one branch of a transaction runs, so one write with a row is enough.
             let mut has_row = None;
-            Op::of(request).each_write(&mut |op| {
+            RequestOperation::of(request).each_write(&mut |op| {
                 has_row = has_row.max(Some(match op {
-                    Op::Put(put) if !put.ignore_value => match digest(&put.key, Some(&put.value)) {
-                        // Outside a transaction, each repetition needs its own row.
-                        it if has_history && request.put.is_some() => rows.any(|row| *row == it),
-                        it => may_be_replaced || stored.contains(&it),
-                    },
-                    Op::DeleteRange(delete) if !may_be_replaced => {
+                    RequestOperation::Put(put) if !put.ignore_value => {
+                        match digest(&put.key, Some(&put.value)) {
+                            // Outside a transaction, each repetition needs its own row.
+                            it if has_history && request.put.is_some() => {
+                                rows.any(|row| *row == it)
+                            }
+                            it => may_be_replaced || stored.contains(&it),
+                        }
+                    }
+                    RequestOperation::DeleteRange(delete) if !may_be_replaced => {
                         let next = deleted.range(delete.key.to_vec()..).next();
                         next.is_some_and(|key| delete.range().holds(key))
                     }
-                    Op::LeaseRevoke(revoke) => !tree.buckets.has_lease(revoke.id),
+                    RequestOperation::LeaseRevoke(revoke) => !tree.buckets.has_lease(revoke.id),
                     _ => true,
                 }));
             });
@@ -164,7 +172,7 @@ impl<'a> Writes<'a> {
 
     /// Returns whether most requests that name a revision name a later one than `tree` allows at
     /// their entry. A few can come from clients that remember an abandoned history.
-    pub(super) fn names_later_revisions(&self, tree: &Tree) -> Result<bool, Error> {
+    pub(super) fn names_later_revisions(&self, tree: &RecoveredTree) -> Result<bool, Error> {
         let mut named = 0_u64;
         let mut later = 0_u64;
         self.logs.each_request(0..=u64::MAX, |index, request| {

@@ -10,7 +10,7 @@ use fastrand::Rng;
 use prost::Message;
 
 use super::model::{Commit, Keys, Model, keys_of};
-use crate::base::disk::{Memory, OnDisk, Storage, Unsynced};
+use crate::base::disk::{MemoryImage, OnDisk, Storage, Unsynced};
 use crate::base::sha256::Sha256;
 use crate::format::bolt::{Reader, Root};
 use crate::format::wal::{self, Metadata, SnapshotRecord};
@@ -20,9 +20,9 @@ use crate::pb::mvccpb::KeyValue;
 use crate::pb::raftpb::{ConfState, HardState};
 use crate::pb::write::Release;
 use crate::recovery::buckets::Buckets;
-use crate::recovery::database::{Database, Distrust};
+use crate::recovery::database::{DatabaseDistrust, RecoveredDatabase};
 use crate::recovery::{
-    Depth, Error, Input, SalvageBase, SalvageOptions, SalvageReport, assess, salvage,
+    Depth, Error, RecoveryInput, SalvageBase, SalvageOptions, SalvageReport, assess, salvage,
 };
 
 pub(super) const DB: &str = "data/member/snap/db";
@@ -222,8 +222,8 @@ impl<'m> Case<'m> {
         vec![SalvageBase { path, wal_dir: None }]
     }
 
-    pub(super) fn with_input<T>(&self, name: &str, read: impl FnOnce(Input<'_>) -> T) -> T {
-        read(Input { path: &self.path(name), wal_dir: None, opening: &Opening::default() })
+    pub(super) fn with_input<T>(&self, name: &str, read: impl FnOnce(RecoveryInput<'_>) -> T) -> T {
+        read(RecoveryInput { path: &self.path(name), wal_dir: None, opening: &Opening::default() })
     }
 
     /// Salvages, and checks that the result is a valid snapshot.
@@ -250,7 +250,7 @@ impl Salvaged {
 
 /// Returns the root page of bucket `key`, unless the bucket is inline.
 fn key_root(file: &[u8]) -> Option<usize> {
-    let image = Memory { name: Path::new("db").into(), content: file.to_vec() };
+    let image = MemoryImage { name: Path::new("db").into(), content: file.to_vec() };
     match Reader::open(&image).unwrap().tx().bucket(b"key").unwrap()?.root() {
         Root::Page(id) => Some(id.0 as usize),
         Root::Inline(_) => None,
@@ -258,11 +258,11 @@ fn key_root(file: &[u8]) -> Option<usize> {
 }
 
 /// Reads an intact database.
-pub(super) fn read(file: &[u8]) -> (Database, Vec<KeyValue>) {
-    let database = Database::read(
-        &Memory { name: Path::new("db").into(), content: file.to_vec() },
+pub(super) fn read(file: &[u8]) -> (RecoveredDatabase, Vec<KeyValue>) {
+    let database = RecoveredDatabase::read(
+        &MemoryImage { name: Path::new("db").into(), content: file.to_vec() },
         None,
-        Distrust::None,
+        DatabaseDistrust::None,
     );
     let rows = database.rows.iter().map(|row| KeyValue {
         mod_revision: row.main,

@@ -10,11 +10,11 @@ use fastrand::Rng;
 use super::case::{Case, DB, Salvaged, read};
 use super::model::{Event, Keys, Model, keys_of};
 use crate::format::schema::Bucket;
-use crate::keys::analysis::Selector;
+use crate::keys::analysis::KeySelector;
 use crate::pb::mvccpb::KeyValue;
 use crate::recovery::buckets::AUTH;
 use crate::recovery::{Depth, Error, SalvageOptions, WalHistory, WalUse, with_wal_history};
-use crate::store::Op;
+use crate::store::RequestOperation;
 
 /// Declares a quick and a long test for each check. A check can name the histories that it needs.
 macro_rules! invariants {
@@ -317,11 +317,13 @@ fn depends_on_other_writes(case: &Case<'_>, put: &Event) -> bool {
         let Some(request) = case.model.entry(*index).request() else { return false };
         let is_later = *index > put.index;
         let mut depends = false;
-        Op::of(&request).each_write(&mut |op| {
+        RequestOperation::of(&request).each_write(&mut |op| {
             depends |= match op {
-                Op::Put(it) => it.key == key && (is_later || it.ignore_value || it.ignore_lease),
-                Op::DeleteRange(it) => is_later && it.range().holds(key),
-                Op::LeaseRevoke(it) => it.id == put.pair.lease,
+                RequestOperation::Put(it) => {
+                    it.key == key && (is_later || it.ignore_value || it.ignore_lease)
+                }
+                RequestOperation::DeleteRange(it) => is_later && it.range().holds(key),
+                RequestOperation::LeaseRevoke(it) => it.id == put.pair.lease,
                 _ => false,
             };
         });
@@ -429,7 +431,7 @@ fn wal_history_has_every_logged_put_and_proves_only_real_changes(case: &mut Case
             events.iter().map(|event| &event.pair.key).collect::<BTreeSet<_>>().into_iter().take(12)
         {
             let real = events.iter().filter(|event| event.pair.key == key);
-            let changes = history.changes(&Selector::key(key)).unwrap();
+            let changes = history.changes(&KeySelector::key(key)).unwrap();
             let pairs: Vec<_> =
                 changes.iter().map(|change| history.pair(change).unwrap()).collect();
             for (change, pair) in changes.iter().zip(&pairs).filter(|(change, _)| change.is_proven)
@@ -489,7 +491,7 @@ fn every_logged_put_and_delete_is_a_listed_request(case: &mut Case<'_>, _: &mut 
     let events = &case.model.events;
     let check = |history: &WalHistory<'_>| {
         let keys = events.iter().map(|event| event.pair.key.to_vec()).collect();
-        let selector = Selector::new(Vec::new(), keys, Default::default());
+        let selector = KeySelector::new(Vec::new(), keys, Default::default());
         let requests = history.requests(&selector).unwrap();
         let listed: BTreeSet<_> = requests.all.iter().map(|it| (&it.key[..], it.index)).collect();
         // A lease that a key got before the WAL began can end without a trace of that key.

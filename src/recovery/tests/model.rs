@@ -18,7 +18,7 @@ use crate::pb::membershippb::ClusterVersionSetRequest;
 use crate::pb::mvccpb::KeyValue;
 use crate::pb::write::Release;
 use crate::recovery::buckets::Buckets;
-use crate::recovery::database::Database;
+use crate::recovery::database::RecoveredDatabase;
 use crate::recovery::rows::Row;
 use crate::recovery::scratch::{temporary_file, write_database};
 use crate::store::{self, Replayer};
@@ -62,7 +62,7 @@ impl Model {
         let Self { mut events, mut commits, .. } = Self::run(random);
         events.iter_mut().for_each(|event| event.index = 0);
         let Commit { revision, file, .. } = commits.pop().unwrap();
-        let Database { rows, mut buckets, .. } = read(&file).0;
+        let RecoveredDatabase { rows, mut buckets, .. } = read(&file).0;
         let encode = |row: &Row| {
             let key = [&row.revision().encode()[..], if row.tombstone { b"t" } else { b"" }];
             (key.concat(), file[row.offset as usize..][..row.length as usize].to_vec())

@@ -15,15 +15,15 @@ use super::belief::{Belief, Doubt};
 use super::journal::{Checkpoint, Journal, Step};
 use super::request::Action;
 use crate::format::schema::{Bucket, Version};
-use crate::format::wal::{Entry, Payload};
+use crate::format::wal::{Entry, EntryPayload};
 use crate::keys::key_file::seed::access_by_range;
 use crate::pb::authpb::Role;
 use crate::pb::etcdserverpb::InternalRaftRequest;
 use crate::recovery::Error;
 use crate::recovery::buckets::{AUTH, Buckets};
 use crate::recovery::scratch::ScratchStore;
-use crate::store::auth::{Access, Ambiguity, AuthState, Identity, ROOT, Verdict};
-use crate::store::{AlarmDoubts, KeyRange, Op};
+use crate::store::auth::{Ambiguity, AuthState, AuthVerdict, KeyAccess, ROOT, UserIdentity};
+use crate::store::{AlarmDoubts, KeyRange, RequestOperation};
 
 const ALARMS: [Bucket; 1] = [Bucket::Alarm];
 
@@ -44,13 +44,13 @@ pub(super) struct Admission {
 /// The user of a request, who may not write every key.
 pub(super) struct Restricted {
     pub(super) auth: Arc<AuthState>,
-    pub(super) identity: Option<Identity>,
+    pub(super) identity: Option<UserIdentity>,
     pub(super) version: Option<Version>,
 }
 
 impl Restricted {
     pub(super) fn may_write(&self, key: &[u8]) -> bool {
-        self.auth.check_range(self.identity.as_ref(), Access::Write, KeyRange::one(key)).is_ok()
+        self.auth.check_range(self.identity.as_ref(), KeyAccess::Write, KeyRange::one(key)).is_ok()
     }
 
     /// Returns true only if both may write the same keys.
@@ -61,15 +61,15 @@ impl Restricted {
 
 /// Converts the verdict on a step, and adds it to `ambiguous` if it is not proven.
 pub(super) fn belief_in(
-    verdict: Verdict,
+    verdict: AuthVerdict,
     release: Option<&Version>,
     step: usize,
     ambiguous: &mut Vec<(usize, Ambiguity)>,
 ) -> Belief {
     match verdict {
-        Verdict::Allowed => Belief::TRUE,
-        Verdict::Denied => Belief::FALSE,
-        Verdict::DependsOnPatch(doubt) => {
+        AuthVerdict::Allowed => Belief::TRUE,
+        AuthVerdict::Denied => Belief::FALSE,
+        AuthVerdict::DependsOnPatch(doubt) => {
             if let Some(is_allowed) = release.and_then(|release| doubt.outcome_in(release)) {
                 return Belief::proven(is_allowed);
             }
@@ -216,15 +216,17 @@ impl Walker<'_, '_> {
                 self.doubtful_roles = None;
             }
             (Action::Version, Some(entry)) => {
-                let payload = Payload::decode(entry).ok();
-                self.version =
-                    payload.as_ref().and_then(Payload::cluster_version).and_then(Version::parse);
+                let payload = EntryPayload::decode(entry).ok();
+                self.version = payload
+                    .as_ref()
+                    .and_then(EntryPayload::cluster_version)
+                    .and_then(Version::parse);
                 self.store()?.apply(entry)?;
             }
             (Action::Auth { .. } | Action::Alarm(_), Some(entry)) => {
                 self.shared_auth = None;
                 if let Some(request) = entry.request() {
-                    self.may_evade_checks(&request, &Verdict::Allowed)?;
+                    self.may_evade_checks(&request, &AuthVerdict::Allowed)?;
                 }
                 let release = self.journal.release.as_ref();
                 let store = self.store()?;
@@ -357,7 +359,7 @@ impl Walker<'_, '_> {
             return Ok(Belief::TRUE);
         }
         let Some(request) = entry.request() else { return Ok(Belief::FALSE) };
-        let allowed = replayer.alarms_allow(Op::of(&request));
+        let allowed = replayer.alarms_allow(RequestOperation::of(&request));
         let has_alarms = replayer.has_alarms();
         let alarms = if self.alarms.known {
             Belief::proven(allowed)
@@ -370,7 +372,7 @@ impl Walker<'_, '_> {
         let permission = if is_checked { self.permission(&request)? } else { Belief::TRUE };
         let may_be_denied =
             permission != Belief::TRUE || self.result.restricted.contains_key(&position);
-        let verdict = if may_be_denied { Verdict::Denied } else { Verdict::Allowed };
+        let verdict = if may_be_denied { AuthVerdict::Denied } else { AuthVerdict::Allowed };
         if self.may_evade_checks(&request, &verdict)? || alarms.doubt == Doubt::Unknown {
             self.result.restricted.remove(&position);
             return Ok(alarms.and(permission).doubted(Doubt::Unknown));
@@ -392,7 +394,7 @@ impl Walker<'_, '_> {
     fn may_evade_checks(
         &mut self,
         request: &InternalRaftRequest,
-        verdict: &Verdict,
+        verdict: &AuthVerdict,
     ) -> Result<bool, Error> {
         let index = self.journal.steps[self.position()].index;
         let alarms = self.store()?.replayer.alarms().clone();
@@ -413,7 +415,7 @@ impl Walker<'_, '_> {
         let revisions = self.logged_revisions.entry(start).or_default();
         let entries = journal.steps[start].index..=journal.steps[end - 1].index;
         journal.sources.logs.each_entry(entries, |entry| {
-            let who = entry.request().and_then(|it| Identity::from_header(it.header.as_ref()));
+            let who = entry.request().and_then(|it| UserIdentity::from_header(it.header.as_ref()));
             revisions.extend(who.map(|it| it.revision));
             Ok(())
         })?;
@@ -422,7 +424,7 @@ impl Walker<'_, '_> {
 
     fn permission(&mut self, request: &InternalRaftRequest) -> Result<Belief, Error> {
         let position = self.position();
-        let identity = Identity::from_header(request.header.as_ref());
+        let identity = UserIdentity::from_header(request.header.as_ref());
         let auth = match self.shared_auth.clone() {
             Some(auth) => auth,
             None => Arc::new(self.store()?.replayer.auth().clone()),
@@ -432,10 +434,10 @@ impl Walker<'_, '_> {
         let verdict =
             belief_in(verdict, self.journal.release.as_ref(), position, &mut self.result.ambiguous);
         let is_restricted =
-            auth.check_range(identity.as_ref(), Access::Write, KeyRange::all()).is_err();
+            auth.check_range(identity.as_ref(), KeyAccess::Write, KeyRange::all()).is_err();
         let mut uses_lease = request.lease_revoke.is_some();
-        Op::of(request).each_write(&mut |op| {
-            uses_lease |= matches!(op, Op::Put(put) if put.lease != 0);
+        RequestOperation::of(request).each_write(&mut |op| {
+            uses_lease |= matches!(op, RequestOperation::Put(put) if put.lease != 0);
         });
         if self.auth.known {
             if is_restricted && uses_lease {

@@ -13,7 +13,7 @@ use std::collections::{BTreeSet, HashMap};
 use super::admission::Restricted;
 use super::keys::Keys;
 use super::request::Target;
-use super::{KeyId, KeyState, Replay};
+use super::{KeyId, KeyState, TimelineReplay};
 use crate::recovery::Error;
 
 pub(super) struct Candidates<'j> {
@@ -131,7 +131,7 @@ impl<'j> Candidates<'j> {
     }
 }
 
-impl Replay<'_> {
+impl TimelineReplay<'_> {
     /// Admits the keys of the stored rows that may be written by now, or that now certainly are.
     pub(super) fn admit_rows(&mut self) -> Result<(), Error> {
         let rows = &self.journal.sources.table.rows;

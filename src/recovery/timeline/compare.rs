@@ -5,7 +5,7 @@ use std::collections::HashMap;
 use super::belief::{Belief, Doubt};
 use super::request::{Compare, Target, compares_digest};
 use super::state::{Record, ValueCache};
-use super::{KeyId, KeyState, Origin, Replay};
+use super::{KeyId, KeyState, StateOrigin, TimelineReplay};
 use crate::format::mvcc::KeyValue;
 use crate::pb::etcdserverpb as pb;
 use crate::pb::etcdserverpb::compare::{CompareResult, CompareTarget, TargetUnion};
@@ -40,7 +40,7 @@ impl Estimates {
     }
 }
 
-impl Replay<'_> {
+impl TimelineReplay<'_> {
     pub(super) fn holds(&mut self, step: usize, compare: &Compare) -> Result<Belief, Error> {
         let test = compare.message();
         let Target::Key(key) = compare.target else {
@@ -79,7 +79,7 @@ impl Replay<'_> {
         let Some(record) = self.record(state)? else {
             // If nothing at all is known about the key, the client most likely knew its state.
             let is_blind = !state.is_proven
-                && state.origin == Origin::None
+                && state.origin == StateOrigin::None
                 && self.journal.sources.trees.is_empty();
             return Ok(Belief::guess(
                 compare_missing_key(test) || (is_blind && is_equality),
@@ -122,11 +122,11 @@ impl Replay<'_> {
     }
 
     /// Returns the possible mod revisions of a key, and the most likely one.
-    fn mod_revision(&self, origin: Origin) -> (Span, i64) {
+    fn mod_revision(&self, origin: StateOrigin) -> (Span, i64) {
         let main = match origin {
-            Origin::None => 0,
-            Origin::Row(row) => self.journal.sources.table.rows[row].main,
-            Origin::Write(write) => {
+            StateOrigin::None => 0,
+            StateOrigin::Row(row) => self.journal.sources.table.rows[row].main,
+            StateOrigin::Write(write) => {
                 return (self.span_of(&self.writes[write]), self.revision_of(&self.writes[write]));
             }
         };
@@ -148,7 +148,7 @@ impl Replay<'_> {
         if self.estimates.replaced.get(&key).is_some_and(|replaced| expected <= *replaced) {
             // Another client was quicker.
             return Belief {
-                likely: guess.likely && matches!(state.origin, Origin::Row(_)),
+                likely: guess.likely && matches!(state.origin, StateOrigin::Row(_)),
                 ..guess
             };
         }

@@ -4,7 +4,7 @@ use std::collections::{HashMap, HashSet};
 
 use super::bounds::Bounds;
 use super::request::{Action, Op, Target};
-use super::{Journal, KeyId, KeyState, Origin, Replay};
+use super::{Journal, KeyId, KeyState, StateOrigin, TimelineReplay};
 use crate::recovery::span::{Span, UNBOUNDED};
 
 /// A revision with more possible writers than this is left open, which keeps the pass linear.
@@ -14,14 +14,14 @@ const MAX_WRITERS: usize = 256;
 ///
 /// If the key ends with a stored row, the put is no later than that row. If the key is gone and
 /// only one delete follows the put, that delete succeeded.
-pub(super) fn use_final_states(replay: &Replay<'_>, bounds: &mut Bounds) {
+pub(super) fn use_final_states(replay: &TimelineReplay<'_>, bounds: &mut Bounds) {
     let mut limits = vec![UNBOUNDED; bounds.adds.len()];
     for key in replay.journal.keys.all() {
         if let Some(put) =
             replay.slots[key.index()].proven.map(|write| &replay.writes[write as usize])
             && put.record.is_some()
             && !put.is_stored
-            && let KeyState { origin: Origin::Row(row), exists: true, is_proven: true, .. } =
+            && let KeyState { origin: StateOrigin::Row(row), exists: true, is_proven: true, .. } =
                 replay.state(key)
         {
             let limit = &mut limits[put.step as usize];
@@ -34,7 +34,7 @@ pub(super) fn use_final_states(replay: &Replay<'_>, bounds: &mut Bounds) {
         replay.writes.iter().enumerate().filter(|(_, write)| write.record.is_none())
     {
         let state = replay.state(write.key);
-        if let Origin::Write(put) = state.origin
+        if let StateOrigin::Write(put) = state.origin
             && put < number
             && state.is_proven
             && !state.exists

@@ -13,11 +13,11 @@ use super::keys::{KeyId, Keys};
 use super::patterns::PatternIndex;
 use super::request::{Action, Converter, Op, Target};
 use crate::format::schema::Version;
-use crate::format::wal::Payload;
+use crate::format::wal::EntryPayload;
 use crate::recovery::Error;
-use crate::recovery::database::Tree;
+use crate::recovery::database::RecoveredTree;
 use crate::recovery::links::{NEVER, link};
-use crate::recovery::sources::{Coverage, Sources};
+use crate::recovery::sources::{CombinedSources, TreeCoverage};
 use crate::recovery::span::UNBOUNDED;
 
 pub(super) struct Step {
@@ -42,12 +42,12 @@ pub(super) struct Checkpoint<'s> {
     /// The buckets may reflect the steps up to this position too.
     pub(super) reach: usize,
     pub(super) number: usize,
-    pub(super) tree: &'s Tree,
+    pub(super) tree: &'s RecoveredTree,
 }
 
 pub(in crate::recovery) struct Journal<'s> {
-    pub(in crate::recovery) sources: &'s Sources<'s>,
-    pub(in crate::recovery) coverage: Coverage<'s>,
+    pub(in crate::recovery) sources: &'s CombinedSources<'s>,
+    pub(in crate::recovery) coverage: TreeCoverage<'s>,
     pub(in crate::recovery) keys: Keys,
     pub(super) steps: Vec<Step>,
     /// The number of puts in all steps.
@@ -69,7 +69,7 @@ pub(in crate::recovery) struct Journal<'s> {
 impl<'s> Journal<'s> {
     /// `scratch` is a directory for temporary files.
     pub(in crate::recovery) fn read(
-        sources: &'s Sources<'s>,
+        sources: &'s CombinedSources<'s>,
         scratch: &Path,
         release: Option<Version>,
     ) -> Result<Self, Error> {
@@ -89,7 +89,7 @@ impl<'s> Journal<'s> {
         }
         let mut journal = Self {
             sources,
-            coverage: Coverage::new(&sources.trees),
+            coverage: TreeCoverage::new(&sources.trees),
             keys: converter.keys,
             puts: converter.total_puts,
             patterns: OnceLock::new(),
@@ -155,7 +155,7 @@ impl<'s> Journal<'s> {
 }
 
 fn read_steps(
-    sources: &Sources<'_>,
+    sources: &CombinedSources<'_>,
     converter: &mut Converter,
 ) -> Result<(Vec<Step>, Vec<Discarded>), Error> {
     let gap = |index, revisions| Step { index, action: Action::Gap(revisions) };
@@ -175,7 +175,7 @@ fn read_steps(
     let mut discarded = Vec::new();
     sources.logs.each_entry(0..=u64::MAX, |entry| {
         // An entry that cannot be decoded becomes part of a gap.
-        let Ok(payload) = Payload::decode(entry) else { return Ok(()) };
+        let Ok(payload) = EntryPayload::decode(entry) else { return Ok(()) };
         if entry.index > last + 1 {
             skip(&mut steps, last, entry.index - 1);
         }
@@ -185,8 +185,8 @@ fn read_steps(
             return Ok(());
         }
         let action = match &payload {
-            Payload::V3(request) => converter.action(request),
-            Payload::ConfChange => {
+            EntryPayload::V3(request) => converter.action(request),
+            EntryPayload::ConfChange => {
                 let mut requests = Vec::new();
                 for log in &sources.logs.all {
                     requests.append(&mut log.discarded_at(entry.index)?);

@@ -12,7 +12,7 @@ use crate::keys::analysis::HashIndex;
 use crate::recovery::Error;
 use crate::recovery::rows::Table;
 use crate::store::KeyRange;
-use crate::store::auth::KeySet;
+use crate::store::auth::KeyIntervals;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(in crate::recovery) struct KeyId(u32);
@@ -121,7 +121,7 @@ impl Keys {
         table: &Table<'_>,
         leases: &HashSet<i64>,
     ) -> Result<(), Error> {
-        let ranges: KeySet = self.ranges.iter().map(OwnedRange::borrowed).collect();
+        let ranges: KeyIntervals = self.ranges.iter().map(OwnedRange::borrowed).collect();
         let in_range = |key: &[u8]| !key.is_empty() && ranges.covers(KeyRange::one(key));
         if !self.ranges.is_empty() || !leases.is_empty() {
             for row in &table.rows {

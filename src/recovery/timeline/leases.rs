@@ -11,7 +11,7 @@ use crate::format::schema::{Bucket, StorageVersion};
 use crate::pb::etcdserverpb::LeaseCheckpoint;
 use crate::pb::leasepb::Lease;
 use crate::recovery::buckets::{Buckets, is_stored_ttl};
-use crate::recovery::sources::Sources;
+use crate::recovery::sources::CombinedSources;
 
 #[derive(Clone, Copy)]
 struct State {
@@ -31,7 +31,7 @@ pub(super) struct Leases {
 }
 
 impl Leases {
-    pub(super) fn new(sources: &Sources<'_>) -> Self {
+    pub(super) fn new(sources: &CombinedSources<'_>) -> Self {
         let stores_checkpoints =
             matches!(sources.buckets.meta().version(), StorageVersion::Stored(_));
         let mut leases = Self { is_complete: true, stores_checkpoints, ..Self::default() };

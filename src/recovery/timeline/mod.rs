@@ -82,7 +82,7 @@ mod writer;
 
 pub(super) use journal::Journal;
 pub(super) use keys::KeyId;
-pub(super) use replay::{Outcome, Replay, Write};
+pub(super) use replay::{ReplayedWrite, TimelineReplay, WriteCertainty};
 pub(super) use solve::{Timeline, solve, solve_strictly};
-pub(super) use state::{KeyState, Origin, ValueCache};
+pub(super) use state::{KeyState, StateOrigin, ValueCache};
 pub(crate) use writer::RequestKind;

@@ -5,7 +5,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::{Replay, Write};
+use super::{ReplayedWrite, TimelineReplay};
 use crate::recovery::Error;
 use crate::recovery::span::Span;
 
@@ -30,7 +30,7 @@ pub(in crate::recovery) struct Findings {
     pub(in crate::recovery) buckets: BTreeSet<&'static str>,
 }
 
-impl Replay<'_> {
+impl TimelineReplay<'_> {
     /// Checks the writes from `first` on. With `is_whole`, they are all writes of `revision`.
     pub(super) fn reconcile(
         &mut self,
@@ -130,7 +130,7 @@ impl Replay<'_> {
     }
 
     /// Returns whether a row looks like the row of `write` with some bytes overwritten.
-    fn is_overwritten(&mut self, write: &Write, row: usize) -> Result<bool, Error> {
+    fn is_overwritten(&mut self, write: &ReplayedWrite, row: usize) -> Result<bool, Error> {
         let table = &self.journal.sources.table;
         let stored = &table.rows[row];
         let key = self.journal.keys.name(write.key);

@@ -23,7 +23,7 @@ use crate::store::auth::Ambiguity;
 pub(super) const MAX_ESTIMATE: i64 = 1 << 48;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(in crate::recovery) enum Outcome {
+pub(in crate::recovery) enum WriteCertainty {
     /// The key has this state after the step.
     Proven,
     /// The write probably happened, and it may be used.
@@ -34,12 +34,12 @@ pub(in crate::recovery) enum Outcome {
 
 /// A put or a delete of one key.
 #[derive(Debug, Clone, Copy)]
-pub(in crate::recovery) struct Write {
+pub(in crate::recovery) struct ReplayedWrite {
     pub(in crate::recovery) step: u32,
     pub(in crate::recovery) key: KeyId,
     /// The sub revision. It is valid if `is_exact`.
     pub(in crate::recovery) sub: u32,
-    pub(in crate::recovery) outcome: Outcome,
+    pub(in crate::recovery) outcome: WriteCertainty,
     /// The write created a row. A delete does not if the key was absent.
     pub(in crate::recovery) has_row: bool,
     /// The main and the sub revision are proven.
@@ -65,10 +65,10 @@ pub(super) struct Settings {
     pub(super) limit: Option<i64>,
 }
 
-pub(in crate::recovery) struct Replay<'j> {
+pub(in crate::recovery) struct TimelineReplay<'j> {
     pub(in crate::recovery) journal: &'j Journal<'j>,
     /// In the order of the WAL.
-    pub(in crate::recovery) writes: Vec<Write>,
+    pub(in crate::recovery) writes: Vec<ReplayedWrite>,
     pub(in crate::recovery) findings: Findings,
     /// The possible revisions at the current position.
     pub(in crate::recovery) now: Span,
@@ -98,7 +98,7 @@ pub(in crate::recovery) struct Replay<'j> {
     pub(super) ambiguous: Vec<(usize, Ambiguity)>,
 }
 
-impl<'j> Replay<'j> {
+impl<'j> TimelineReplay<'j> {
     pub(super) fn run(
         journal: &'j Journal<'j>,
         bounds: Bounds,
@@ -158,12 +158,12 @@ impl<'j> Replay<'j> {
     }
 
     /// Returns the revisions that the row of a write can have.
-    pub(in crate::recovery) fn span_of(&self, write: &Write) -> Span {
+    pub(in crate::recovery) fn span_of(&self, write: &ReplayedWrite) -> Span {
         self.bounds.written(write.step as usize, write.step as usize)
     }
 
     /// Returns the most likely revision of a write.
-    pub(in crate::recovery) fn revision_of(&self, write: &Write) -> i64 {
+    pub(in crate::recovery) fn revision_of(&self, write: &ReplayedWrite) -> i64 {
         self.span_of(write).nearest(self.estimated[write.step as usize] + 1)
     }
 
@@ -187,7 +187,7 @@ impl<'j> Replay<'j> {
     }
 
     /// Returns whether a gap that can hide changes follows a write.
-    pub(in crate::recovery) fn has_gap_after(&self, write: &Write) -> bool {
+    pub(in crate::recovery) fn has_gap_after(&self, write: &ReplayedWrite) -> bool {
         self.gaps.last().is_some_and(|gap| gap.0 > write.step as usize)
     }
 

@@ -136,20 +136,24 @@ pub(super) struct Converter {
 impl Converter {
     pub(super) fn action(&mut self, request: &InternalRaftRequest) -> Option<Action> {
         self.puts = 0;
-        Some(match store::Op::of(request) {
-            store::Op::Put(put) => Action::Write(self.put(put)),
-            store::Op::DeleteRange(delete) => Action::Write(self.delete(delete)),
-            store::Op::Txn(txn) => Action::Write(self.txn(txn)),
-            store::Op::LeaseRevoke(revoke) if revoke.id != 0 => {
+        Some(match store::RequestOperation::of(request) {
+            store::RequestOperation::Put(put) => Action::Write(self.put(put)),
+            store::RequestOperation::DeleteRange(delete) => Action::Write(self.delete(delete)),
+            store::RequestOperation::Txn(txn) => Action::Write(self.txn(txn)),
+            store::RequestOperation::LeaseRevoke(revoke) if revoke.id != 0 => {
                 self.leases.insert(revoke.id);
                 Action::Write(Op::Delete(Target::Lease(revoke.id)))
             }
-            store::Op::LeaseGrant(grant) if store::check_grant(grant).is_ok() => {
+            store::RequestOperation::LeaseGrant(grant) if store::check_grant(grant).is_ok() => {
                 Action::Grant { lease: grant.id, ttl: grant.ttl }
             }
-            store::Op::LeaseCheckpoint(all) => Action::Checkpoint(all.checkpoints[..].into()),
-            store::Op::Compact(compaction) => Action::Compact(compaction.revision),
-            store::Op::Alarm(alarm) if alarm.action() != AlarmAction::Get => Action::Alarm(*alarm),
+            store::RequestOperation::LeaseCheckpoint(all) => {
+                Action::Checkpoint(all.checkpoints[..].into())
+            }
+            store::RequestOperation::Compact(compaction) => Action::Compact(compaction.revision),
+            store::RequestOperation::Alarm(alarm) if alarm.action() != AlarmAction::Get => {
+                Action::Alarm(*alarm)
+            }
             _ if AuthChange::is_in(request) => Action::Auth {
                 toggles: request.auth_enable.is_some() || request.auth_disable.is_some(),
             },

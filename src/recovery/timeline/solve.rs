@@ -11,7 +11,7 @@ use super::deduce::use_final_states;
 use super::journal::Checkpoint;
 use super::replay::Settings;
 use super::request::{Action, Op, digest};
-use super::{Journal, KeyId, Origin, Replay};
+use super::{Journal, KeyId, StateOrigin, TimelineReplay};
 use crate::recovery::Error;
 use crate::recovery::span::Span;
 
@@ -25,7 +25,7 @@ const MAX_REWRITTEN_ROWS: u64 = 2;
 const MIN_DISTINCT_BYTES: u32 = 96;
 
 pub(in crate::recovery) struct Timeline<'j> {
-    pub(in crate::recovery) replay: Replay<'j>,
+    pub(in crate::recovery) replay: TimelineReplay<'j>,
     /// The keys of the steps that contradict the stored rows.
     pub(in crate::recovery) disputed_keys: BTreeSet<KeyId>,
     /// The first and the last index of these steps.
@@ -61,9 +61,9 @@ impl<'j> Timeline<'j> {
 
     /// Replays again, up to `revision`.
     pub(in crate::recovery) fn rewind(self, revision: i64) -> Result<Self, Error> {
-        let Replay { journal, bounds, settings, findings, .. } = { self.replay };
+        let TimelineReplay { journal, bounds, settings, findings, .. } = { self.replay };
         let settings = Settings { limit: Some(revision), ..settings };
-        let mut replay = Replay::run(journal, bounds, settings)?;
+        let mut replay = TimelineReplay::run(journal, bounds, settings)?;
         replay.findings.disputed_rows.extend(findings.disputed_rows);
         replay.findings.buckets = findings.buckets;
         Ok(Self { replay, ..self })
@@ -73,9 +73,9 @@ impl<'j> Timeline<'j> {
 pub(in crate::recovery) fn solve<'j>(journal: &'j Journal<'j>) -> Result<Timeline<'j>, Error> {
     let mut timeline = journal.find_timeline()?;
     if timeline.replay.estimates.are_off() {
-        let Replay { bounds, settings, findings, .. } = { timeline.replay };
+        let TimelineReplay { bounds, settings, findings, .. } = { timeline.replay };
         let settings = Settings { distrust_estimates: true, ..settings };
-        timeline.replay = Replay::run(journal, bounds, settings)?;
+        timeline.replay = TimelineReplay::run(journal, bounds, settings)?;
         #[cfg(test)]
         if !findings.disputed_rows.is_empty() {
             cov_mark::hit!(row_is_disputed_under_wrong_estimates);
@@ -205,7 +205,7 @@ impl Journal<'_> {
     ///
     /// An old root can lead to pages that now hold later rows. Its index then places those rows
     /// before their own entries. Nothing disagrees, because the entries just seem to repeat them.
-    fn damaged_tree_is_ahead(&self, replay: &Replay<'_>) -> bool {
+    fn damaged_tree_is_ahead(&self, replay: &TimelineReplay<'_>) -> bool {
         let points = &self.checkpoints;
         let is_damaged = |point: &Checkpoint<'_>| !point.tree.is_intact;
         let last = self.steps.len() - 1;
@@ -302,9 +302,9 @@ impl Journal<'_> {
         bounds: Bounds,
         settings: Settings,
         anchors: Anchors,
-    ) -> Result<Replay<'_>, Error> {
+    ) -> Result<TimelineReplay<'_>, Error> {
         let mut before = bounds.at.clone();
-        let mut replay = Replay::run(self, bounds, settings.clone())?;
+        let mut replay = TimelineReplay::run(self, bounds, settings.clone())?;
         for _ in 1..MAX_PASSES {
             let is_gap = |step: &usize| matches!(self.steps[*step].action, Action::Gap(_));
             if !replay.findings.disputed_steps.is_empty()
@@ -320,13 +320,13 @@ impl Journal<'_> {
             }
             before.clone_from(&bounds.at);
             drop(replay);
-            replay = Replay::run(self, bounds, settings.clone())?;
+            replay = TimelineReplay::run(self, bounds, settings.clone())?;
         }
         self.find_unexplained(&mut replay);
         Ok(replay)
     }
 
-    fn find_unexplained(&self, replay: &mut Replay<'_>) {
+    fn find_unexplained(&self, replay: &mut TimelineReplay<'_>) {
         let findings = &mut replay.findings;
         for (number, row) in self.sources.table.rows.iter().enumerate() {
             let is_settled = findings.confirmed[number] || findings.overruled.contains(&number);
@@ -338,7 +338,7 @@ impl Journal<'_> {
 
     fn build_timeline<'j>(
         &self,
-        replay: Replay<'j>,
+        replay: TimelineReplay<'j>,
         misplaced_trees: Vec<usize>,
         disputed: impl IntoIterator<Item = usize>,
     ) -> Timeline<'j> {
@@ -364,7 +364,7 @@ impl Journal<'_> {
 }
 
 /// Returns whether a replay contradicts no stored row, apart from the corrupt ones that it repaired.
-fn agrees(replay: &Replay<'_>) -> bool {
+fn agrees(replay: &TimelineReplay<'_>) -> bool {
     let findings = &replay.findings;
     let rows = &replay.journal.sources.table.rows;
     let overruled = findings.overruled.iter().filter(|row| rows[**row].is_evidence()).count();
@@ -377,11 +377,11 @@ fn agrees(replay: &Replay<'_>) -> bool {
 }
 
 /// Returns whether a tree disagrees with the final state of a key, other than by a corrupt row.
-fn has_disputed_key(replay: &Replay<'_>) -> bool {
+fn has_disputed_key(replay: &TimelineReplay<'_>) -> bool {
     replay.journal.keys.all().map(|key| replay.state(key)).any(|state| {
         let is_repaired = matches!(
             state.origin,
-            Origin::Write(write) if replay.findings.replaced.contains_key(&write)
+            StateOrigin::Write(write) if replay.findings.replaced.contains_key(&write)
         );
         state.is_disputed && !is_repaired
     })

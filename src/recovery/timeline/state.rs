@@ -7,12 +7,12 @@ use bytes::Bytes;
 use rangemap::RangeMap;
 
 use super::request::Target;
-use super::{KeyId, Outcome, Replay, Write};
+use super::{KeyId, ReplayedWrite, TimelineReplay, WriteCertainty};
 use crate::recovery::Error;
 use crate::recovery::span::{Span, UNBOUNDED};
-use crate::store::Op;
+use crate::store::RequestOperation;
 
-/// What the replay has recorded about a key. Writes are indexes into [`Replay::writes`].
+/// What the replay has recorded about a key. Writes are indexes into [`TimelineReplay::writes`].
 #[derive(Debug, Clone, Copy, Default)]
 pub(super) struct Slot {
     pub(super) proven: Option<u32>,
@@ -56,7 +56,7 @@ pub(in crate::recovery) struct Record {
 
 /// The event that gave a key its state.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(in crate::recovery) enum Origin {
+pub(in crate::recovery) enum StateOrigin {
     None,
     Row(usize),
     Write(usize),
@@ -64,7 +64,7 @@ pub(in crate::recovery) enum Origin {
 
 #[derive(Debug, Clone, Copy)]
 pub(in crate::recovery) struct KeyState {
-    pub(in crate::recovery) origin: Origin,
+    pub(in crate::recovery) origin: StateOrigin,
     /// This can be false after a put, if a tree shows that the put was superseded.
     pub(in crate::recovery) exists: bool,
     pub(in crate::recovery) is_proven: bool,
@@ -76,7 +76,7 @@ pub(in crate::recovery) struct KeyState {
     pub(in crate::recovery) is_ambiguous: bool,
 }
 
-/// What the trees say about an [`Origin`].
+/// What the trees say about a [`StateOrigin`].
 struct Anchor {
     /// The revision of its row, or 0 without one.
     revision: i64,
@@ -93,7 +93,7 @@ pub(in crate::recovery) struct ValueCache {
     values: Vec<Bytes>,
 }
 
-impl Replay<'_> {
+impl TimelineReplay<'_> {
     /// Returns the state of a key at the current position.
     pub(in crate::recovery) fn state(&self, key: KeyId) -> KeyState {
         let stored = self.last_row(key, self.now.low);
@@ -149,13 +149,13 @@ impl Replay<'_> {
     /// Chooses the state of a key from its last `stored` row, its last proven write and its last
     /// guessed write. A guess counts only if the other two prove nothing.
     fn resolve(&self, stored: Option<usize>, slot: Slot) -> KeyState {
-        let from_table = stored.map_or(Origin::None, Origin::Row);
+        let from_table = stored.map_or(StateOrigin::None, StateOrigin::Row);
         let origin = match slot.proven {
-            Some(write) if self.is_after_row(write, stored) => Origin::Write(write as usize),
+            Some(write) if self.is_after_row(write, stored) => StateOrigin::Write(write as usize),
             _ => from_table,
         };
         let mut state = self.check(origin, slot);
-        if let Origin::Write(write) = origin {
+        if let StateOrigin::Write(write) = origin {
             let write = &self.writes[write];
             state.is_disputed |= self.tree_denies(write, stored);
             // Only an exact replay overrules a tree.
@@ -177,7 +177,7 @@ impl Replay<'_> {
         if !self.trees_may_hide(write) {
             return state;
         }
-        KeyState { origin: Origin::Write(guess), exists: write.record.is_some(), ..state }
+        KeyState { origin: StateOrigin::Write(guess), exists: write.record.is_some(), ..state }
     }
 
     /// Returns the revision of a stored row, or 0 without one.
@@ -191,7 +191,7 @@ impl Replay<'_> {
     }
 
     /// Returns whether a tree has the `stored` put, and would also have the row of a later write.
-    fn tree_denies(&self, write: &Write, stored: Option<usize>) -> bool {
+    fn tree_denies(&self, write: &ReplayedWrite, stored: Option<usize>) -> bool {
         let Some(row) = stored else { return false };
         let row = &self.journal.sources.table.rows[row];
         write.has_row
@@ -209,14 +209,14 @@ impl Replay<'_> {
         // deletion would drop a put that the WAL alone recovers.
         let write = &self.writes[guess as usize];
         let follows_deletion = write.record.is_some()
-            && !self.is_put(stored.map_or(Origin::None, Origin::Row))
+            && !self.is_put(stored.map_or(StateOrigin::None, StateOrigin::Row))
             && self.is_last_change(write, slot)
             && self.revision_of(write) > self.stored_revision(stored);
         follows_deletion.then_some(guess as usize)
     }
 
     /// Returns whether a write can be a key's last one, although no tree has its row.
-    fn trees_may_hide(&self, write: &Write) -> bool {
+    fn trees_may_hide(&self, write: &ReplayedWrite) -> bool {
         let horizon = self.journal.coverage.horizon(self.span_of(write));
         if write.record.is_some() {
             // A tree that covers the revision of a current put would hold its row.
@@ -228,7 +228,7 @@ impl Replay<'_> {
     }
 
     /// Returns whether no later step so far, and no gap, can have changed the key of a guessed write.
-    fn is_last_change(&self, write: &Write, slot: Slot) -> bool {
+    fn is_last_change(&self, write: &ReplayedWrite, slot: Slot) -> bool {
         let end = self.journal.steps.len() - 1;
         slot.doubtful.is_some_and(|(_, last)| last == write.step)
             && self.journal.run_end(write.step as usize) == end
@@ -236,7 +236,7 @@ impl Replay<'_> {
     }
 
     /// Decides whether a key is still as `origin` left it, or whether a later change may be hidden.
-    fn check(&self, origin: Origin, slot: Slot) -> KeyState {
+    fn check(&self, origin: StateOrigin, slot: Slot) -> KeyState {
         let coverage = &self.journal.coverage;
         let Anchor { revision, trees, superseded_by } = self.anchor(origin);
 
@@ -284,13 +284,13 @@ impl Replay<'_> {
         }
     }
 
-    fn anchor(&self, origin: Origin) -> Anchor {
+    fn anchor(&self, origin: StateOrigin) -> Anchor {
         let coverage = &self.journal.coverage;
         let without_row = |superseded_by| Anchor { revision: 0, trees: 0, superseded_by };
         let number = match origin {
-            Origin::None => return without_row(UNBOUNDED),
-            Origin::Row(number) => number,
-            Origin::Write(write) => match self.findings.replaced.get(&write) {
+            StateOrigin::None => return without_row(UNBOUNDED),
+            StateOrigin::Row(number) => number,
+            StateOrigin::Write(write) => match self.findings.replaced.get(&write) {
                 // A write that corrects a row takes that row's place in the trees.
                 Some(number) => *number,
                 None => return without_row(coverage.horizon(self.span_of(&self.writes[write]))),
@@ -301,12 +301,12 @@ impl Replay<'_> {
     }
 
     /// Returns the revisions at which a logged request may have changed a key after `origin`.
-    fn doubtful_revisions(&self, origin: Origin, slot: Slot) -> impl Iterator<Item = Span> {
+    fn doubtful_revisions(&self, origin: StateOrigin, slot: Slot) -> impl Iterator<Item = Span> {
         let unknown_outcome =
             slot.doubtful.map(|(first, last)| self.bounds.written(first as usize, last as usize));
         let unknown_order = match (origin, slot.proven) {
             // A proven write with an inexact revision may have come after the row.
-            (Origin::Row(_), Some(write)) => Some(self.span_of(&self.writes[write as usize])),
+            (StateOrigin::Row(_), Some(write)) => Some(self.span_of(&self.writes[write as usize])),
             _ => None,
         };
         unknown_outcome.into_iter().chain(unknown_order)
@@ -320,16 +320,16 @@ impl Replay<'_> {
     }
 
     /// Returns whether `origin` is a row that may be corrupt, and that the replay has not confirmed.
-    fn is_unreliable(&self, origin: Origin) -> bool {
-        let Origin::Row(row) = origin else { return false };
+    fn is_unreliable(&self, origin: StateOrigin) -> bool {
+        let StateOrigin::Row(row) = origin else { return false };
         !self.journal.sources.table.rows[row].is_evidence() && !self.findings.confirmed[row]
     }
 
-    pub(in crate::recovery) fn is_put(&self, origin: Origin) -> bool {
+    pub(in crate::recovery) fn is_put(&self, origin: StateOrigin) -> bool {
         match origin {
-            Origin::None => false,
-            Origin::Row(row) => !self.journal.sources.table.rows[row].tombstone,
-            Origin::Write(write) => self.writes[write].record.is_some(),
+            StateOrigin::None => false,
+            StateOrigin::Row(row) => !self.journal.sources.table.rows[row].tombstone,
+            StateOrigin::Write(write) => self.writes[write].record.is_some(),
         }
     }
 
@@ -337,8 +337,8 @@ impl Replay<'_> {
     pub(in crate::recovery) fn record(&self, state: &KeyState) -> Result<Option<Record>, Error> {
         let table = &self.journal.sources.table;
         match state.origin {
-            Origin::Write(write) if state.exists => Ok(self.writes[write].record),
-            Origin::Row(row) if state.exists => table.read(&table.rows[row], |kv| {
+            StateOrigin::Write(write) if state.exists => Ok(self.writes[write].record),
+            StateOrigin::Row(row) if state.exists => table.read(&table.rows[row], |kv| {
                 Some(Record {
                     value: Value::Stored { row: row as u32 },
                     digest: self.journal.keys.digest(row),
@@ -367,25 +367,27 @@ impl Replay<'_> {
         };
         if cache.step != step {
             *cache = ValueCache { step, values: Vec::new() };
-            Op::of(&sources.logs.request(self.journal.index_of(step))?).each_write(&mut |op| {
-                if let Op::Put(put) = op {
-                    cache.values.push(put.value.clone());
-                }
-            });
+            RequestOperation::of(&sources.logs.request(self.journal.index_of(step))?).each_write(
+                &mut |op| {
+                    if let RequestOperation::Put(put) = op {
+                        cache.values.push(put.value.clone());
+                    }
+                },
+            );
         }
         cache.values.get(ordinal).cloned().ok_or_else(|| Error::Changed("the WAL".into()))
     }
 
     /// Appends a write, and updates the slot of its key.
-    pub(super) fn push(&mut self, write: Write) {
+    pub(super) fn push(&mut self, write: ReplayedWrite) {
         let slot = &mut self.slots[write.key.index()];
         let number = Some(self.writes.len() as u32);
         match write.outcome {
-            Outcome::Proven => *slot = Slot { proven: number, ..Slot::default() },
-            Outcome::Guessed => slot.guessed = number,
-            Outcome::Possible => {}
+            WriteCertainty::Proven => *slot = Slot { proven: number, ..Slot::default() },
+            WriteCertainty::Guessed => slot.guessed = number,
+            WriteCertainty::Possible => {}
         }
-        if write.outcome != Outcome::Proven {
+        if write.outcome != WriteCertainty::Proven {
             self.doubt(write.key, write.step);
         }
         if let Some(record) = write.record {

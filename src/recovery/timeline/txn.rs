@@ -9,7 +9,7 @@ use super::admission::belief_in;
 use super::belief::{Belief, Doubt};
 use super::request::{Op, Put, Target};
 use super::state::{Record, Value};
-use super::{KeyId, KeyState, Origin, Outcome, Replay, Write};
+use super::{KeyId, KeyState, ReplayedWrite, StateOrigin, TimelineReplay, WriteCertainty};
 use crate::recovery::Error;
 use crate::recovery::span::{Span, UNBOUNDED};
 use crate::store;
@@ -25,7 +25,7 @@ struct Leaf<'o> {
     writes: Belief,
 }
 
-impl Replay<'_> {
+impl TimelineReplay<'_> {
     /// Records the writes of a step, and returns whether it probably added a revision.
     pub(super) fn write(&mut self, step: usize, op: &Op) -> Result<bool, Error> {
         // A step that contradicted the rows in an earlier pass proves nothing in this one.
@@ -91,7 +91,8 @@ impl Replay<'_> {
             };
         }
         // Only proven writes with an exact revision can be compared with the stored rows.
-        let all_proven = self.writes[first..].iter().all(|write| write.outcome == Outcome::Proven);
+        let all_proven =
+            self.writes[first..].iter().all(|write| write.outcome == WriteCertainty::Proven);
         let revision = if adds.low > 0 { self.bounds.written(step, step).exact() } else { None };
         self.checksummed &= !is_disputed && (adds.high == 0 || (is_whole && revision.is_some()));
         if all_proven && let Some(revision) = revision {
@@ -188,7 +189,7 @@ impl Replay<'_> {
                 foreign.max_by_key(|(_, state)| (state.exists, state.is_proven))
             {
                 let request = journal.sources.logs.request(journal.steps[step].index)?;
-                let leases = store::Leases::with_key(lease, journal.keys.name(key));
+                let leases = store::StoreLeases::with_key(lease, journal.keys.name(key));
                 let verdict =
                     user.auth.check_logged(user.version.as_ref(), &request, Some(&leases));
                 let verdict =
@@ -217,7 +218,7 @@ impl Replay<'_> {
             if let Target::Key(_) = target {
                 // A client rarely deletes a key that never existed.
                 let is_expected =
-                    state.origin == Origin::None && replay.slots[key.index()].questioned > 0;
+                    state.origin == StateOrigin::None && replay.slots[key.index()].questioned > 0;
                 let own = Belief::guess(true, Doubt::Key(key));
                 any = if is_expected { own } else { existence(key, &state) };
                 return false;
@@ -353,10 +354,10 @@ impl Replay<'_> {
         let is_outdated =
             |row| record.is_some() && self.journal.coverage.superseded_by(row) <= limit;
         let is_input = state.exists
-            && matches!(state.origin, Origin::Row(row) if rows[row].file == 0 && !is_outdated(&rows[row]));
+            && matches!(state.origin, StateOrigin::Row(row) if rows[row].file == 0 && !is_outdated(&rows[row]));
         // The WAL alone would give a likely put, so neither a base nor a missing row may undo it.
         let is_kept =
-            if record.is_some() { is_input } else { matches!(state.origin, Origin::Row(_)) };
+            if record.is_some() { is_input } else { matches!(state.origin, StateOrigin::Row(_)) };
         let is_protected = match runs.doubt {
             Doubt::None | Doubt::Rules => false,
             Doubt::Key(other) => is_kept && other != key,
@@ -364,21 +365,23 @@ impl Replay<'_> {
             Doubt::Unknown => is_kept,
         };
         let outcome = if runs == Belief::TRUE {
-            Outcome::Proven
+            WriteCertainty::Proven
         } else if runs.likely && !is_protected {
-            Outcome::Guessed
+            WriteCertainty::Guessed
         } else {
-            Outcome::Possible
+            WriteCertainty::Possible
         };
         #[cfg(test)]
-        if matches!((outcome, runs.doubt), (Outcome::Guessed, Doubt::Unknown | Doubt::Key(_)))
-            && record.is_some()
-            && matches!(state.origin, Origin::Row(row) if rows[row].file > 0)
+        if matches!(
+            (outcome, runs.doubt),
+            (WriteCertainty::Guessed, Doubt::Unknown | Doubt::Key(_))
+        ) && record.is_some()
+            && matches!(state.origin, StateOrigin::Row(row) if rows[row].file > 0)
         {
             cov_mark::hit!(likely_put_replaces_a_row_of_the_base);
         }
         let step = step as u32;
-        self.push(Write {
+        self.push(ReplayedWrite {
             step,
             key,
             sub: 0,

@@ -4,7 +4,7 @@
 //! the writer only if the bounds leave no other entry that can have made the change, and no gap.
 
 use super::request::{Action, Op, Target, digest};
-use super::{Replay, Write};
+use super::{ReplayedWrite, TimelineReplay};
 use crate::pb::mvccpb::KeyValue;
 use crate::recovery::Unattributed;
 
@@ -29,7 +29,7 @@ pub(crate) enum RequestKind {
     },
 }
 
-impl Replay<'_> {
+impl TimelineReplay<'_> {
     /// Returns the index and the request of the entry behind a change that is known to have happened.
     pub(in crate::recovery) fn writer_of(
         &self,
@@ -61,7 +61,7 @@ impl Replay<'_> {
     /// Like [`Self::writer_of`], for a write that the replay has proven.
     pub(in crate::recovery) fn writer_of_proven(
         &self,
-        write: &Write,
+        write: &ReplayedWrite,
     ) -> Result<(u64, RequestKind), Unattributed> {
         let step = &self.journal.steps[write.step as usize];
         let Action::Write(op) = &step.action else { return Err(Unattributed::NotInWal) };

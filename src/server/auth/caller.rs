@@ -4,26 +4,26 @@ use std::sync::Arc;
 use std::time::Instant;
 
 use crate::server::error::{Refused, texts};
-use crate::server::grpc::Call;
-use crate::server::node::{Enqueued, Node};
-use crate::server::write::propose::{Command, Outcome};
+use crate::server::grpc::ServerCall;
+use crate::server::node::{Enqueued, ServerNode};
+use crate::server::write::propose::{ApplyOutcome, WriteCommand};
 use crate::server::write::validate::Validated;
-use crate::store::auth::{Access, AuthError, AuthState, Identity, ROOT};
-use crate::store::{KeyRange, Op, View};
+use crate::store::auth::{AuthError, AuthState, KeyAccess, ROOT, UserIdentity};
+use crate::store::{KeyRange, RequestOperation, StoreView};
 
 /// The sender of a call, with the auth state in which it was identified.
 #[derive(Debug)]
-pub(crate) struct Caller {
+pub(crate) struct IdentifiedCaller {
     /// `None` while auth is disabled.
     state: Option<Arc<AuthState>>,
     /// `None` for an anonymous caller. A certificate without a common name has an empty user name.
-    pub(crate) identity: Option<Identity>,
+    pub(crate) identity: Option<UserIdentity>,
 }
 
-impl Caller {
+impl IdentifiedCaller {
     fn check(
         &self,
-        check: impl FnOnce(&AuthState, Option<&Identity>) -> Result<(), AuthError>,
+        check: impl FnOnce(&AuthState, Option<&UserIdentity>) -> Result<(), AuthError>,
     ) -> Result<(), Refused> {
         let Some(state) = &self.state else { return Ok(()) };
         Ok(check(state, self.identity.as_ref())?)
@@ -38,11 +38,13 @@ impl Caller {
     }
 
     pub(crate) fn check_read(&self, key: &[u8], range_end: &[u8]) -> Result<(), Refused> {
-        self.check(|state, who| state.check_range(who, Access::Read, KeyRange::new(key, range_end)))
+        self.check(|state, who| {
+            state.check_range(who, KeyAccess::Read, KeyRange::new(key, range_end))
+        })
     }
 
     /// Checks everything about `op` except the keys attached to its leases.
-    pub(crate) fn check_op(&self, op: Op<'_>) -> Result<(), Refused> {
+    pub(crate) fn check_op(&self, op: RequestOperation<'_>) -> Result<(), Refused> {
         self.check(|state, who| state.check_op(who, op, None))
     }
 
@@ -60,7 +62,7 @@ impl Caller {
     }
 }
 
-impl Node {
+impl ServerNode {
     pub(crate) fn auth_enabled(&self) -> bool {
         self.auth().enabled()
     }
@@ -78,18 +80,18 @@ impl Node {
     }
 
     /// Returns the identity under which the server makes its own requests, such as lease expiry.
-    pub(crate) fn root_identity(&self) -> Option<Identity> {
+    pub(crate) fn root_identity(&self) -> Option<UserIdentity> {
         let revision = self.enabled_auth_state()?.revision();
-        Some(Identity { user: ROOT.into(), revision })
+        Some(UserIdentity { user: ROOT.into(), revision })
     }
 
     /// Identifies a call by its token or, if it has none, by its client certificate.
     ///
     /// # Errors
     /// Fails if auth is enabled and the call has an invalid token.
-    pub(crate) fn caller(&self, call: &Call) -> Result<Caller, Refused> {
+    pub(crate) fn caller(&self, call: &ServerCall) -> Result<IdentifiedCaller, Refused> {
         let Some(state) = self.enabled_auth_state() else {
-            return Ok(Caller { state: None, identity: None });
+            return Ok(IdentifiedCaller { state: None, identity: None });
         };
         let auth = self.auth();
         let identity = if let Some(token) = call.token() {
@@ -98,11 +100,11 @@ impl Node {
             && auth.client_cert_auth
             && !is_proxied_gateway_call(call)
         {
-            Some(Identity { user: name.into(), revision: state.revision() })
+            Some(UserIdentity { user: name.into(), revision: state.revision() })
         } else {
             None
         };
-        Ok(Caller { state: Some(state), identity })
+        Ok(IdentifiedCaller { state: Some(state), identity })
     }
 
     /// Returns the current view if the caller passes `check`.
@@ -111,9 +113,9 @@ impl Node {
     /// contains data that was written after the caller lost the permission.
     pub(crate) fn view_for(
         &self,
-        call: &Call,
-        check: impl Fn(&Caller) -> Result<(), Refused>,
-    ) -> Result<Arc<View>, Refused> {
+        call: &ServerCall,
+        check: impl Fn(&IdentifiedCaller) -> Result<(), Refused>,
+    ) -> Result<Arc<StoreView>, Refused> {
         loop {
             let generation = self.auth().generation();
             let caller = self.caller(call)?;
@@ -129,9 +131,9 @@ impl Node {
     /// Writes `request` to the WAL and applies it, on behalf of the caller.
     pub(crate) async fn write_for(
         &self,
-        call: &Call,
+        call: &ServerCall,
         request: Validated,
-    ) -> Result<Outcome, Refused> {
+    ) -> Result<ApplyOutcome, Refused> {
         Ok(self.outcome(self.enqueue_for(call, request)?).await?)
     }
 
@@ -140,17 +142,21 @@ impl Node {
     /// The apply thread makes the final permission check. This earlier check keeps denied writes
     /// out of the WAL. There they would cost an fsync, and an old etcd with fewer checks could
     /// apply them.
-    pub(crate) fn enqueue_for(&self, call: &Call, request: Validated) -> Result<Enqueued, Refused> {
+    pub(crate) fn enqueue_for(
+        &self,
+        call: &ServerCall,
+        request: Validated,
+    ) -> Result<Enqueued, Refused> {
         let caller = self.caller(call)?;
         let command = request.into_command();
-        if let Command::Request(request) = &command {
+        if let WriteCommand::Request(request) = &command {
             caller.check_op(request.op())?;
         }
         Ok(self.enqueue(caller.identity, command)?)
     }
 
     /// Requires write permission on every key attached to `lease`.
-    pub(crate) async fn check_renewal(&self, call: &Call, lease: i64) -> Result<(), Refused> {
+    pub(crate) async fn check_renewal(&self, call: &ServerCall, lease: i64) -> Result<(), Refused> {
         let caller = self.caller(call)?;
         if caller.check_admin().is_ok() {
             return Ok(());
@@ -170,7 +176,7 @@ impl Node {
             if !state.auth.renewals.is_approved(lease, &identity)
                 && let Some(found) = applier.writer().leases().get(lease)
             {
-                checked = applier.auth.check_lease(Some(&identity), Access::Write, Some(found));
+                checked = applier.auth.check_lease(Some(&identity), KeyAccess::Write, Some(found));
                 if checked.is_ok() {
                     state.auth.renewals.approve(lease, identity);
                 }
@@ -186,6 +192,6 @@ impl Node {
 
 /// Returns whether the call came through a separate grpc-gateway process. Such a gateway presents
 /// its own certificate, so the certificate does not identify the client.
-fn is_proxied_gateway_call(call: &Call) -> bool {
+fn is_proxied_gateway_call(call: &ServerCall) -> bool {
     call.headers.contains_key("grpcgateway-accept")
 }

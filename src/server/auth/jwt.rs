@@ -12,7 +12,7 @@ use serde_json::{Value, json};
 use super::TokenConfigError;
 use super::jwt_keys::Keys;
 use crate::server::error::{Refused, texts};
-use crate::store::auth::Identity;
+use crate::store::auth::UserIdentity;
 
 /// A signing method with its keys.
 pub(crate) struct Jwt {
@@ -53,7 +53,7 @@ impl Jwt {
     }
 
     /// Issues a token. `now` is the time since the Unix epoch.
-    pub(super) fn sign(&self, identity: &Identity, now: Duration) -> Result<String, Refused> {
+    pub(super) fn sign(&self, identity: &UserIdentity, now: Duration) -> Result<String, Refused> {
         let exp = now.saturating_add(self.ttl).as_secs();
         let claims =
             json!({ "exp": exp, "revision": identity.revision, "username": &*identity.user });
@@ -75,14 +75,14 @@ impl Jwt {
     }
 
     /// Returns the identity in a valid token and the time at which the token expires.
-    pub(super) fn verify(&self, token: &[u8], now: Duration) -> Option<(Identity, Duration)> {
+    pub(super) fn verify(&self, token: &[u8], now: Duration) -> Option<(UserIdentity, Duration)> {
         let Claims { username, revision, exp, nbf } = self.signed_claims(token)?;
         let time = |at: f64| Duration::try_from_secs_f64(at.max(0.0)).unwrap_or(Duration::MAX);
         let valid = time(nbf)..time(exp);
         if !valid.contains(&now) || username.is_empty() {
             return None;
         }
-        Some((Identity { user: username.into(), revision: revision as u64 }, valid.end))
+        Some((UserIdentity { user: username.into(), revision: revision as u64 }, valid.end))
     }
 
     /// Returns the claims if the token is signed with the configured method and key.

@@ -6,19 +6,19 @@ use std::sync::{Arc, Mutex};
 use std::time::Instant;
 
 use super::sessions::{Session, Sessions};
-use super::{Auth, TokenProvider};
+use super::{SharedAuth, TokenProvider};
 use crate::base::calendar::unix_time;
 use crate::pb::status::Code;
 use crate::server::error::{Refused, texts};
 use crate::server::sync::lock;
-use crate::store::auth::{AuthError, AuthState, Identity};
+use crate::store::auth::{AuthError, AuthState, UserIdentity};
 
 const MAX_SIMPLE_TOKENS: usize = 100_000;
 const MAX_CACHED_JWTS: usize = 10_000;
 /// A longer JWT is verified on every call.
 const MAX_CACHED_JWT_BYTES: usize = 4096;
 
-impl Auth {
+impl SharedAuth {
     /// Fails if the token keys could not be loaded. Auth would then lock out every user.
     pub(crate) fn check_token_keys(&self) -> Result<(), Refused> {
         let TokenProvider::Unusable(reason) = &self.tokens.provider else { return Ok(()) };
@@ -49,7 +49,7 @@ impl Auth {
         if !matches || !after.login_is_valid(user, before.revision()) {
             return Err(texts::AUTH_FAILED);
         }
-        let identity = Identity { user: user.into(), revision: after.revision() };
+        let identity = UserIdentity { user: user.into(), revision: after.revision() };
         self.tokens.issue(identity, applied_index).await
     }
 }
@@ -69,7 +69,7 @@ impl Tokens {
         Self { provider, sessions: Mutex::new(sessions), started: Instant::now() }
     }
 
-    async fn issue(&self, identity: Identity, applied_index: u64) -> Result<String, Refused> {
+    async fn issue(&self, identity: UserIdentity, applied_index: u64) -> Result<String, Refused> {
         match &self.provider {
             TokenProvider::Simple { ttl } => {
                 let token = format!("{}.{applied_index}", random_secret()?);
@@ -89,7 +89,7 @@ impl Tokens {
     }
 
     /// Returns the identity behind a valid token. Using a simple token restarts its TTL.
-    pub(super) fn resolve(&self, token: &[u8], state: &AuthState) -> Option<Identity> {
+    pub(super) fn resolve(&self, token: &[u8], state: &AuthState) -> Option<UserIdentity> {
         match &self.provider {
             TokenProvider::Simple { ttl } => {
                 let now = self.started.elapsed();
@@ -103,7 +103,7 @@ impl Tokens {
                     identity.revision = state.revision();
                 }
                 *expires = now.saturating_add(*ttl);
-                Some(Identity { user: Arc::clone(&identity.user), revision: state.revision() })
+                Some(UserIdentity { user: Arc::clone(&identity.user), revision: state.revision() })
             }
             TokenProvider::Jwt(jwt) => {
                 let now = unix_time();

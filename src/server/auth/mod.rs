@@ -18,7 +18,7 @@ pub(super) mod rules;
 mod sessions;
 mod shared;
 
-pub(crate) use caller::Caller;
+pub(crate) use caller::IdentifiedCaller;
 pub(super) use login::random_secret;
 pub(crate) use options::{AuthOptions, TokenConfigError, TokenProvider};
-pub(super) use shared::Auth;
+pub(super) use shared::SharedAuth;

@@ -8,19 +8,19 @@ use std::collections::HashMap;
 use std::sync::Mutex;
 
 use crate::server::sync::lock;
-use crate::store::Op;
-use crate::store::auth::Identity;
+use crate::store::RequestOperation;
+use crate::store::auth::UserIdentity;
 
 /// The last identity that was allowed to renew each lease.
 #[derive(Default)]
-pub(crate) struct Renewals(Mutex<HashMap<i64, Identity>>);
+pub(crate) struct Renewals(Mutex<HashMap<i64, UserIdentity>>);
 
 impl Renewals {
-    pub(super) fn is_approved(&self, lease: i64, identity: &Identity) -> bool {
+    pub(super) fn is_approved(&self, lease: i64, identity: &UserIdentity) -> bool {
         lock(&self.0).get(&lease) == Some(identity)
     }
 
-    pub(super) fn approve(&self, lease: i64, identity: Identity) {
+    pub(super) fn approve(&self, lease: i64, identity: UserIdentity) {
         lock(&self.0).insert(lease, identity);
     }
 
@@ -29,10 +29,10 @@ impl Renewals {
     }
 
     /// Drops the approval of each lease that `op` revokes or may attach a key to.
-    pub(crate) fn invalidate(&self, op: Op<'_>) {
+    pub(crate) fn invalidate(&self, op: RequestOperation<'_>) {
         op.each_write(&mut |write| match write {
-            Op::Put(put) if put.lease != 0 => drop(lock(&self.0).remove(&put.lease)),
-            Op::LeaseRevoke(revoke) => drop(lock(&self.0).remove(&revoke.id)),
+            RequestOperation::Put(put) if put.lease != 0 => drop(lock(&self.0).remove(&put.lease)),
+            RequestOperation::LeaseRevoke(revoke) => drop(lock(&self.0).remove(&revoke.id)),
             _ => {}
         });
     }

@@ -1,8 +1,8 @@
 //! The permission rule of every RPC. With auth enabled, an RPC without a rule is denied.
 
 use crate::server::error::{Refused, texts};
-use crate::server::grpc::Call;
-use crate::server::node::Node;
+use crate::server::grpc::ServerCall;
+use crate::server::node::ServerNode;
 
 /// What a caller needs before the handler runs. A handler may require more.
 #[derive(Debug, Clone, Copy)]
@@ -58,7 +58,7 @@ fn rule(path: &str) -> Option<Rule> {
 }
 
 /// Rejects a call whose sender does not satisfy the rule of its RPC.
-pub(crate) fn admit(node: &Node, call: &Call) -> Result<(), Refused> {
+pub(crate) fn admit(node: &ServerNode, call: &ServerCall) -> Result<(), Refused> {
     if !node.auth_enabled() {
         return Ok(());
     }

@@ -3,7 +3,7 @@
 use std::collections::HashMap;
 use std::time::Duration;
 
-use crate::store::auth::Identity;
+use crate::store::auth::UserIdentity;
 
 /// Tokens with their identities. All times are offsets on one clock that the caller chooses.
 pub(super) struct Sessions {
@@ -14,7 +14,7 @@ pub(super) struct Sessions {
 }
 
 pub(super) struct Session {
-    pub(super) identity: Identity,
+    pub(super) identity: UserIdentity,
     pub(super) expires: Duration,
 }
 
@@ -51,7 +51,7 @@ mod tests {
     use super::*;
 
     fn insert(sessions: &mut Sessions, now: u64, ttl: u64) {
-        let identity = Identity { user: "app".into(), revision: 1 };
+        let identity = UserIdentity { user: "app".into(), revision: 1 };
         let session = Session { identity, expires: Duration::from_secs(now + ttl) };
         sessions.insert(&now.to_be_bytes(), session, Duration::from_secs(now));
     }

@@ -10,7 +10,7 @@ use super::renewals::Renewals;
 use crate::server::sync::lock;
 use crate::store::auth::AuthState;
 
-pub(crate) struct Auth {
+pub(crate) struct SharedAuth {
     published: Mutex<Arc<AuthState>>,
     /// A copy of the `enabled` flag in `published`, so that a server without auth takes no lock.
     enabled: AtomicBool,
@@ -23,7 +23,7 @@ pub(crate) struct Auth {
     pub(crate) renewals: Renewals,
 }
 
-impl Auth {
+impl SharedAuth {
     pub(crate) fn new(options: AuthOptions, state: &Arc<AuthState>) -> Self {
         Self {
             published: Mutex::new(Arc::clone(state)),

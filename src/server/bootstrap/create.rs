@@ -19,14 +19,14 @@ use crate::format::schema::{Bucket, Member, keys};
 use crate::format::wal::{self, ConfChangeType, Entry, EntryKind, Metadata};
 use crate::pb::raftpb::HardState;
 use crate::pb::write::Release;
-use crate::store::{self, Alarms, Loaded};
+use crate::store::{self, Alarms, LoadedStore};
 
 use crate::server::bootstrap::directory::OpenedDir;
 use crate::server::bootstrap::error::Error;
-use crate::server::cluster::members::Cluster;
-use crate::server::options::{NewMember, Options};
+use crate::server::cluster::members::AppliedCluster;
+use crate::server::options::{NewMember, ServerOptions};
 use crate::server::paths::Paths;
-use crate::server::write::apply::{Applier, ApplyOptions};
+use crate::server::write::apply::{ApplyOptions, EntryApplier};
 use crate::server::write::propose::{ClusterChange, Conf, WriteRequest};
 
 /// The permission bits of the database file and of the directories.
@@ -144,13 +144,13 @@ pub(crate) fn create_buckets(db: &mut Db) -> Result<(), bolt::WriteError> {
 /// Creates the data directory. If this is interrupted, the next start completes it.
 pub(crate) fn create(
     storage: &Arc<dyn Storage>,
-    options: &Options,
+    options: &ServerOptions,
     paths: &Paths,
 ) -> Result<OpenedDir, Error> {
     let release = options.new.release;
     let Identity { member, cluster_id } = Identity::new(&options.new);
     let db = database(&**storage, &paths.db, &options.bolt, options.lock_timeout)?;
-    let Loaded { mut writer, mut committer, .. } = store::load(db, options.bolt)?;
+    let LoadedStore { mut writer, mut committer, .. } = store::load(db, options.bolt)?;
     writer.set_least_ttl(options.least_ttl);
     committer.set_stores_term(release >= Release::V3_5);
     let metadata = Metadata { node_id: member.id, cluster_id };
@@ -164,7 +164,7 @@ pub(crate) fn create(
         quota: options.quota,
     };
     let alarms = Alarms::load(&writer.shared().view())?;
-    let mut applier = Applier::new(writer, alarms, Cluster::default(), apply_options);
+    let mut applier = EntryApplier::new(writer, alarms, AppliedCluster::default(), apply_options);
     let member_id = member.id;
     write_first_entry(&mut log, &mut applier, member, release)?;
     Ok(OpenedDir {
@@ -183,7 +183,7 @@ pub(crate) fn create(
 /// Writes and applies the first WAL entry, which adds `member` to the cluster.
 pub(crate) fn write_first_entry(
     log: &mut wal::Writer,
-    applier: &mut Applier,
+    applier: &mut EntryApplier,
     member: Member,
     release: Release,
 ) -> Result<(), Error> {

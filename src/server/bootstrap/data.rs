@@ -5,28 +5,28 @@ use std::sync::Arc;
 
 use super::error::Error;
 use super::from_backup::{self, at, copy_backup, copy_directory};
-use super::start::{Parts, start};
+use super::start::{ServerParts, start};
 use crate::base::disk::{OnDisk, Storage};
 use crate::format::data_dir::layout;
-use crate::format::input::Input;
-use crate::server::options::Options;
+use crate::format::input::UnpackedInput;
+use crate::server::options::ServerOptions;
 
 /// The copy of the initial `member` directory, next to the original.
 const INITIAL_DIR: &str = "member.initial";
 
 /// Everything that opening a data directory takes.
 #[derive(Debug)]
-pub(crate) struct Data {
+pub(crate) struct DataOptions {
     pub(crate) storage: Arc<dyn Storage>,
-    pub(crate) options: Options,
+    pub(crate) options: ServerOptions,
 }
 
-impl Data {
+impl DataOptions {
     /// Copies `backup` to the data directory of `options`, which must be empty.
     pub(crate) fn from_backup(
-        backup: &Input,
+        backup: &UnpackedInput,
         storage: Arc<dyn Storage>,
-        mut options: Options,
+        mut options: ServerOptions,
     ) -> Result<Self, from_backup::Error> {
         // A backup may come from a cluster with several members.
         options.force_new_cluster = true;
@@ -37,11 +37,12 @@ impl Data {
     }
 
     /// Opens or creates the data directory.
-    pub(crate) fn open(&self) -> Result<Parts, Error> {
+    pub(crate) fn open(&self) -> Result<ServerParts, Error> {
         start(&self.storage, &self.options)
     }
 
-    /// Copies the seed or the backup for [`Data::reset`]. Must run before the first [`Data::open`].
+    /// Copies the seed or the backup for [`DataOptions::reset`]. Must run before the first
+    /// [`DataOptions::open`].
     ///
     /// A copy keeps the generated password, and spares each reset the hashing of passwords.
     pub(crate) fn save_initial(&self) -> Result<(), from_backup::Error> {

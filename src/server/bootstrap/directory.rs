@@ -3,12 +3,12 @@
 use crate::format::snap::Snap;
 use crate::format::wal;
 use crate::pb::write::Release;
-use crate::server::write::apply::Applier;
+use crate::server::write::apply::EntryApplier;
 use crate::store::Committer;
 
 /// An open data directory whose member has not started its term yet.
 pub(crate) struct OpenedDir {
-    pub(crate) applier: Applier,
+    pub(crate) applier: EntryApplier,
     pub(crate) committer: Committer,
     pub(crate) log: wal::Writer,
     pub(crate) member: u64,

@@ -1,6 +1,6 @@
 //! The errors that stop a server or keep it from starting.
 
-use super::refused::Refused;
+use super::refused::DirectoryRefused;
 use crate::base::disk;
 use crate::format::{bolt, snap, wal};
 use crate::store;
@@ -34,7 +34,7 @@ pub enum Error {
     Snap(#[from] snap::Error),
     #[doc(hidden)]
     #[error(transparent)]
-    Refused(#[from] Refused),
+    Refused(#[from] DirectoryRefused),
     /// The data directory has no member, and the options forbid creating one.
     #[error("{reason}")]
     NotMade { reason: String },

@@ -12,19 +12,19 @@ use std::sync::Arc;
 
 use crate::base::disk::{self, AtomicFile, Storage};
 use crate::format::data_dir::layout;
-use crate::format::input::Input;
+use crate::format::input::UnpackedInput;
 use crate::inspect::Opening;
 use crate::maintain::{self, InitialCluster, Restore};
 use crate::pb::write::Release;
 use crate::recovery;
-use crate::recovery::source::{self, Checks, Source, SourceError, Usage};
-use crate::server::options::{NewMember, Options};
+use crate::recovery::source::{self, CheckedInput, CheckedInputError, Checks, InputUsage};
+use crate::server::options::{NewMember, ServerOptions};
 
 /// Why a backup cannot be served.
 #[derive(Debug, thiserror::Error)]
 pub(crate) enum Error {
     #[error(transparent)]
-    Source(SourceError),
+    Source(CheckedInputError),
     #[error("{}: {source}", path.display())]
     Io { path: PathBuf, source: io::Error },
     #[error(transparent)]
@@ -55,16 +55,16 @@ pub(crate) fn is_write_error(error: &(dyn std::error::Error + 'static)) -> bool 
 
 /// Checks and locks an input, and logs its warnings. Without `replays`, the caller applies the WAL.
 pub(crate) fn check_backup(
-    input: &Input,
+    input: &UnpackedInput,
     temporary: &Path,
     replays: bool,
-) -> Result<Source, Error> {
+) -> Result<CheckedInput, Error> {
     let opening = &Opening { temporary: temporary.to_owned(), ..Opening::default() };
-    let checks = Checks { omitted: input.omission(), ..Checks::new(Usage::Serve) };
+    let checks = Checks { omitted: input.omission(), ..Checks::new(InputUsage::Serve) };
     let open = if replays { source::open } else { source::check };
-    let files = recovery::Input { path: input.path(), wal_dir: input.wal_dir(), opening };
+    let files = recovery::RecoveryInput { path: input.path(), wal_dir: input.wal_dir(), opening };
     let source = match open(files, checks) {
-        Err(SourceError::InUse { file }) => return Err(Error::InUse { path: file }),
+        Err(CheckedInputError::InUse { file }) => return Err(Error::InUse { path: file }),
         source => source.map_err(Error::Source)?,
     };
     for warning in &source.warnings {
@@ -75,9 +75,9 @@ pub(crate) fn check_backup(
 
 /// Fills the empty directory `options.data_dir` with the data of `input`.
 pub(super) fn copy_backup(
-    input: &Input,
+    input: &UnpackedInput,
     storage: &Arc<dyn Storage>,
-    options: &Options,
+    options: &ServerOptions,
 ) -> Result<(), Error> {
     let path = input.path();
     let temporary = disk::parent_of(&options.data_dir);
@@ -98,7 +98,11 @@ pub(super) fn copy_backup(
     restored
 }
 
-fn restore(source: &Source, storage: &Arc<dyn Storage>, options: &Options) -> Result<(), Error> {
+fn restore(
+    source: &CheckedInput,
+    storage: &Arc<dyn Storage>,
+    options: &ServerOptions,
+) -> Result<(), Error> {
     let NewMember { name, peer_urls, token, .. } = &options.new;
     let pairs: Vec<String> = peer_urls.iter().map(|url| format!("{name}={url}")).collect();
     let cluster = InitialCluster::parse(&pairs.join(","))?;

@@ -4,7 +4,7 @@
 //!   database   lock it, detect its etcd release, read its consistent index C
 //!   WAL        open it at the newest snapshot record not above C, and repair a torn tail
 //!   members    3.6 and 3.7: from the database     3.4 and 3.5: from the .snap file and the WAL
-//!   entries    validate those after C, then apply them with the same `Applier` as live requests
+//!   entries    validate those after C, then apply them with the same `EntryApplier` as live requests
 //! ```
 //! If the database is older than the newest snapshot record, recovery validates the leader's
 //! `<index>.snap.db` and replaces the database with it. Recovery keeps the storage version as is.
@@ -22,23 +22,23 @@ use crate::format::bolt::Db;
 use crate::format::schema::{self, Bucket, Member, Row, Version};
 use crate::format::snap::{self, Snap, SnapName};
 use crate::format::wal::{
-    self, ConfChangeType, Entry, Opened, SnapshotRecord, Start, Summary, Wal,
+    self, ConfChangeType, Entry, OpenedWal, SnapshotRecord, Start, Summary, Wal,
 };
 use crate::pb::raftpb::HardState;
 use crate::pb::write::Release;
 use crate::store::auth::AuthState;
-use crate::store::{self, Alarms, Loaded};
+use crate::store::{self, Alarms, LoadedStore};
 
 use self::release::{detect_release, minor};
 use self::uncommitted::UncommittedEnd;
 use super::create;
-use super::refused::Refused;
+use super::refused::DirectoryRefused;
 use crate::server::bootstrap::directory::OpenedDir;
 use crate::server::bootstrap::error::Error;
-use crate::server::cluster::members::{Cluster, ClusterRows};
-use crate::server::options::Options;
+use crate::server::cluster::members::{AppliedCluster, ClusterRows};
+use crate::server::options::ServerOptions;
 use crate::server::paths::Paths;
-use crate::server::write::apply::{Applier, ApplyOptions};
+use crate::server::write::apply::{ApplyOptions, EntryApplier};
 use crate::server::write::entry::{self, UnsupportedEntry};
 use crate::server::write::propose::{ClusterChange, Conf, WriteRequest};
 
@@ -46,7 +46,7 @@ use crate::server::write::propose::{ClusterChange, Conf, WriteRequest};
 struct Database {
     meta: schema::Meta,
     /// The members, version and downgrade state. Recovery uses these members only for 3.6 and 3.7.
-    cluster: Cluster,
+    cluster: AppliedCluster,
     auth: AuthState,
     /// Auth buckets with unreadable records.
     damaged_auth: Vec<Bucket>,
@@ -57,7 +57,7 @@ impl Database {
     fn read(db: &mut Db) -> Result<Self, store::Error> {
         let snapshot = db.snapshot()?;
         let tx = snapshot.tx();
-        let mut cluster = Cluster::default();
+        let mut cluster = AppliedCluster::default();
         let mut has_keys = false;
         // Decode `auth` only to reject a damaged `authEnabled` flag, which etcd reads as disabled.
         for bucket in [Bucket::Members, Bucket::MembersRemoved, Bucket::Cluster, Bucket::Auth] {
@@ -86,7 +86,7 @@ impl Database {
 /// Opens the directory. Returns `None` if it has neither a WAL nor any applied data.
 pub(crate) fn recover(
     storage: &Arc<dyn Storage>,
-    options: &Options,
+    options: &ServerOptions,
     paths: &Paths,
     versions: Minors,
 ) -> Result<Option<OpenedDir>, Error> {
@@ -100,7 +100,7 @@ pub(crate) fn recover(
             let wanted = paths.received_db(newest);
             if newest > 0 && !storage.exists(&wanted)? {
                 let db = paths.db.clone();
-                return Err(Refused::NoDatabase { db, snapshot: newest, wanted }.into());
+                return Err(DirectoryRefused::NoDatabase { db, snapshot: newest, wanted }.into());
             }
             let db = create::database(&**storage, &paths.db, &options.bolt, options.lock_timeout)?;
             open_existing(storage, options, paths, db, &wal, versions).map(Some)
@@ -110,7 +110,7 @@ pub(crate) fn recover(
             if database.has_keys || database.index() > 0 {
                 let db = paths.db.clone();
                 let wal = paths.wal.clone();
-                return Err(Refused::NoLog { db, wal, found: database.index() }.into());
+                return Err(DirectoryRefused::NoLog { db, wal, found: database.index() }.into());
             }
             Ok(None)
         }
@@ -121,10 +121,13 @@ pub(crate) fn recover(
 }
 
 /// Adds the segment and offset to a WAL read error.
-fn locate_error<T>(wal: &Wal, outcome: Result<T, wal::ReadAllError>) -> Result<T, Refused> {
+fn locate_error<T>(
+    wal: &Wal,
+    outcome: Result<T, wal::ReadAllError>,
+) -> Result<T, DirectoryRefused> {
     outcome.map_err(|error| {
         let (at, problem) = error.message(Start::default());
-        Refused::Log { file: wal.path(at.segment).to_owned(), offset: at.offset, problem }
+        DirectoryRefused::Log { file: wal.path(at.segment).to_owned(), offset: at.offset, problem }
     })
 }
 
@@ -135,7 +138,7 @@ fn newest(snapshots: &[SnapshotRecord]) -> u64 {
 
 fn open_existing(
     storage: &Arc<dyn Storage>,
-    options: &Options,
+    options: &ServerOptions,
     paths: &Paths,
     mut db: Db,
     wal: &Wal,
@@ -157,17 +160,23 @@ fn open_existing(
     let release = detect_release(options, paths, &db_path, &database, wal, &snapshots, versions)?;
     for bucket in &database.damaged_auth {
         if database.auth.enabled() {
-            return Err(Refused::AuthOn { db: db_path }.into());
+            return Err(DirectoryRefused::AuthOn { db: db_path }.into());
         }
         let bucket = bucket.name();
         tracing::warn!(bucket, "skipped damaged records; run `ekutl doctor` before enabling auth");
     }
     if database.has_keys && database.index() == 0 {
-        return Err(Refused::NoIndex { db: db_path }.into());
+        return Err(DirectoryRefused::NoIndex { db: db_path }.into());
     }
     if database.index() < newest {
         let found = database.index();
-        return Err(Refused::BehindSnapshot { db: db_path, found, snapshot: newest, wanted }.into());
+        return Err(DirectoryRefused::BehindSnapshot {
+            db: db_path,
+            found,
+            snapshot: newest,
+            wanted,
+        }
+        .into());
     }
     let base = Base::choose(&**storage, paths, release, &database, &snapshots)?;
     let wal_options =
@@ -193,7 +202,7 @@ fn open_existing(
 /// The position from which the WAL is read, and the membership to start from.
 struct Base {
     start: Start,
-    cluster: Cluster,
+    cluster: AppliedCluster,
     /// The index of the last entry that `cluster` reflects.
     cluster_at: u64,
     /// For 3.4 and 3.5, the `.snap` file whose v2 store is carried over into new snapshots.
@@ -224,7 +233,7 @@ impl Base {
         }
         let Some(snap) = chosen.snap else {
             let start = Start::default();
-            let cluster = Cluster::default();
+            let cluster = AppliedCluster::default();
             return Ok(Self { start, cluster, cluster_at: 0, v2_store: None });
         };
         let store = snap.store()?;
@@ -232,7 +241,7 @@ impl Base {
             let snap::Member { id, name, peer_urls, client_urls, is_learner } = member.clone();
             (id, Member { id, peer_urls, is_learner, name, client_urls })
         };
-        let cluster = Cluster {
+        let cluster = AppliedCluster {
             members: store.members.iter().map(member).collect(),
             removed: store.removed.iter().copied().collect(),
             version: store.version.as_deref().and_then(Version::parse),
@@ -253,14 +262,14 @@ struct Plan {
 }
 
 struct Recovery<'r> {
-    options: &'r Options,
+    options: &'r ServerOptions,
     paths: &'r Paths,
     release: Release,
     base: Base,
     /// The database's consistent index and term.
     from: u64,
     term: u64,
-    opened: Opened,
+    opened: OpenedWal,
 }
 
 impl Recovery<'_> {
@@ -268,28 +277,29 @@ impl Recovery<'_> {
         &self.opened.summary
     }
 
-    fn refused(&self, index: u64, reason: UnsupportedEntry) -> Refused {
-        Refused::Entry { wal: self.paths.wal.clone(), index, reason }
+    fn refused(&self, index: u64, reason: UnsupportedEntry) -> DirectoryRefused {
+        DirectoryRefused::Entry { wal: self.paths.wal.clone(), index, reason }
     }
 
     /// Validates the WAL before any entry is applied.
-    fn plan(&self, versions: Minors) -> Result<Plan, Refused> {
+    fn plan(&self, versions: Minors) -> Result<Plan, DirectoryRefused> {
         let summary = self.summary();
         let start = self.base.start;
         let wal = || self.paths.wal.clone();
-        let metadata = summary.metadata.ok_or_else(|| Refused::NoMetadata { wal: wal() })?;
+        let metadata =
+            summary.metadata.ok_or_else(|| DirectoryRefused::NoMetadata { wal: wal() })?;
         let last = summary.last_index.unwrap_or(0).max(start.index);
         let commit = summary.hard_state.commit();
         let state = summary.hard_state;
         for (what, found) in [("entry", last), ("term", state.term()), ("term", self.term)] {
             // Limit the index and terms to half of `u64`, so that later increments cannot overflow.
             if found > u64::MAX / 2 {
-                return Err(Refused::NoRoom { wal: wal(), what, found });
+                return Err(DirectoryRefused::NoRoom { wal: wal(), what, found });
             }
         }
         let written = state.term() != 0 || state.vote() != 0 || commit != 0;
         if written && (commit < start.index || commit > last) {
-            return Err(Refused::Commit { wal: wal(), commit, first: start.index, last });
+            return Err(DirectoryRefused::Commit { wal: wal(), commit, first: start.index, last });
         }
         // Simulate the membership changes to find the cluster after the replay.
         let mut cluster = self.base.cluster.clone();
@@ -322,7 +332,7 @@ impl Recovery<'_> {
             match entry::cluster_change(entry) {
                 Ok(Some(change)) if entry.index > self.from => match change {
                     ClusterChange::Version(found) if minor(&found) > versions.newest => {
-                        Err(Refused::NewerCluster { place: wal(), found })
+                        Err(DirectoryRefused::NewerCluster { place: wal(), found })
                     }
                     _ => Ok(()),
                 },
@@ -340,13 +350,13 @@ impl Recovery<'_> {
                 {
                     let index = entry.index;
                     let snap = self.paths.snap.clone();
-                    Err(Refused::V2 { wal: wal(), index, reason, snap })
+                    Err(DirectoryRefused::V2 { wal: wal(), index, reason, snap })
                 }
                 _ => Ok(()),
             }
         })?;
         if unreadable.is_some() {
-            return Err(Refused::Changed { wal: wal(), last, found });
+            return Err(DirectoryRefused::Changed { wal: wal(), last, found });
         }
         end.check(&self.opened, &self.paths.wal)?;
         let dir = || self.options.data_dir.clone();
@@ -354,14 +364,14 @@ impl Recovery<'_> {
         let empty = last == 0;
         if !empty && cluster.removed.contains(&own_id) {
             let db = self.paths.db.clone();
-            return Err(Refused::Removed { dir: dir(), member: own_id, db });
+            return Err(DirectoryRefused::Removed { dir: dir(), member: own_id, db });
         }
         let forced = if self.options.force_new_cluster && !empty {
             let forced = Self::forced_changes(&cluster, own_id, &self.options.new.peer_urls);
             for conf in &forced {
-                cluster
-                    .change(conf, self.options.rules.max_learners, rows)
-                    .map_err(|reason| Refused::Forced { dir: dir(), member: own_id, reason })?;
+                cluster.change(conf, self.options.rules.max_learners, rows).map_err(|reason| {
+                    DirectoryRefused::Forced { dir: dir(), member: own_id, reason }
+                })?;
             }
             if to < last {
                 tracing::warn!(
@@ -374,7 +384,7 @@ impl Recovery<'_> {
         } else {
             let voters: Vec<Member> = cluster.voters().cloned().collect();
             if !empty && (voters.len() != 1 || voters.iter().any(|voter| voter.id != own_id)) {
-                return Err(Refused::Voters { dir: dir(), voters });
+                return Err(DirectoryRefused::Voters { dir: dir(), voters });
             }
             Vec::new()
         };
@@ -382,7 +392,7 @@ impl Recovery<'_> {
     }
 
     /// Returns the changes that make this member a voter and remove all other members.
-    fn forced_changes(cluster: &Cluster, own_id: u64, peer_urls: &[String]) -> Vec<Conf> {
+    fn forced_changes(cluster: &AppliedCluster, own_id: u64, peer_urls: &[String]) -> Vec<Conf> {
         let conf = |kind, node, member| Conf { id: 0, kind, node, member, promote: false };
         let mut forced = Vec::new();
         match cluster.member(own_id) {
@@ -407,9 +417,10 @@ impl Recovery<'_> {
     /// Applies the entries that the database lacks.
     fn run(self, db: Db, auth: AuthState, plan: Plan) -> Result<OpenedDir, Error> {
         let Self { options, paths, release, base, from, opened, .. } = self;
-        let Opened { writer: mut log, summary, wal, .. } = opened;
+        let OpenedWal { writer: mut log, summary, wal, .. } = opened;
         let Plan { metadata, to, forced } = plan;
-        let Loaded { mut writer, mut committer, warnings, .. } = store::load(db, options.bolt)?;
+        let LoadedStore { mut writer, mut committer, warnings, .. } =
+            store::load(db, options.bolt)?;
         for warning in warnings {
             tracing::warn!("{warning}");
         }
@@ -439,7 +450,7 @@ impl Recovery<'_> {
             })?;
         }
         let mut admission = store::WalAdmission::default();
-        let mut applier = Applier::new(writer, alarms, cluster, apply_options);
+        let mut applier = EntryApplier::new(writer, alarms, cluster, apply_options);
         applier.auth = Arc::new(auth);
         summary.try_each_entry_above(&wal, from, |entry| -> Result<(), Error> {
             if entry.index > to {
@@ -461,7 +472,7 @@ impl Recovery<'_> {
         let reached = applier.writer.applied().0;
         if to > from && reached != to {
             let wal = paths.wal.clone();
-            return Err(Refused::Changed { wal, last: to, found: reached }.into());
+            return Err(DirectoryRefused::Changed { wal, last: to, found: reached }.into());
         }
         if to == 0 && forced.is_empty() {
             // The directory's creation was interrupted before its first entry.
@@ -489,7 +500,7 @@ impl Recovery<'_> {
 /// Writes and applies the forced membership changes, replacing the entries after `to`.
 fn apply_forced(
     log: &mut wal::Writer,
-    applier: &mut Applier,
+    applier: &mut EntryApplier,
     forced: &[Conf],
     to: u64,
     state: &HardState,

@@ -11,7 +11,7 @@ use crate::server::write::entry::UnsupportedEntry;
 
 /// Why the server cannot start on a data directory.
 #[derive(Debug, thiserror::Error)]
-pub enum Refused {
+pub enum DirectoryRefused {
     #[error(
         "{}: auth is enabled, but user or role records are damaged",
         db.display()
@@ -31,7 +31,7 @@ pub enum Refused {
     )]
     Removed { dir: PathBuf, member: u64, db: PathBuf },
     #[error("{}: cannot force a new cluster for member {member:x}: {reason}. Check --initial-advertise-peer-urls", dir.display())]
-    Forced { dir: PathBuf, member: u64, reason: members::Refused },
+    Forced { dir: PathBuf, member: u64, reason: members::MembershipRefused },
     #[error(
         "{}: entry {index} deletes a range of keys, and this member does not know whether the cluster committed it. To choose, restore the directory with `ekutl snapshot restore` and --include-uncommitted=true or =false",
         wal.display()

@@ -5,23 +5,23 @@ use crate::pb::authpb::UserAddOptions;
 use crate::pb::etcdserverpb as pb;
 use crate::server::blocking::block_on;
 use crate::server::error::Refused;
-use crate::server::node::Node;
+use crate::server::node::ServerNode;
 use crate::store::auth::{AuthChange, ROOT};
 
 /// Enables authentication with this password for root, unless it is enabled already.
 ///
 /// Returns whether `password` is now root's password. After an interruption, the next call
 /// completes the work.
-pub(crate) fn require_root_password(node: &Node, password: &str) -> Result<bool, Refused> {
+pub(crate) fn require_root_password(node: &ServerNode, password: &str) -> Result<bool, Refused> {
     block_on(require(node, password)).map_err(Refused::unknown)?
 }
 
 /// Returns whether root can log in with `password`.
-pub(crate) fn is_root_password(node: &Node, password: &str) -> bool {
+pub(crate) fn is_root_password(node: &ServerNode, password: &str) -> bool {
     matches!(block_on(verify(node, password)), Ok(Ok(true)))
 }
 
-async fn verify(node: &Node, password: &str) -> Result<bool, Refused> {
+async fn verify(node: &ServerNode, password: &str) -> Result<bool, Refused> {
     let state = node.auth().state();
     let Some(hash) = state.user(ROOT).ok().and_then(|root| root.password_hash()) else {
         return Ok(false);
@@ -29,7 +29,7 @@ async fn verify(node: &Node, password: &str) -> Result<bool, Refused> {
     node.auth().passwords.verify(password.to_owned(), hash.clone(), None).await
 }
 
-async fn require(node: &Node, password: &str) -> Result<bool, Refused> {
+async fn require(node: &ServerNode, password: &str) -> Result<bool, Refused> {
     let auth = node.auth();
     let name = ROOT.to_owned();
     let state = auth.state();

@@ -17,15 +17,15 @@ use crate::base::disk::{self, AtomicFile, Storage, parent_of};
 use crate::base::os::parallel;
 use crate::format::data_dir::layout;
 use crate::format::wal;
-use crate::keys::key_file::seed::{self, Password, Role, Seed, User};
+use crate::keys::key_file::seed::{self, Password, Seed, SeedRole, SeedUser};
 use crate::pb::authpb::UserAddOptions;
 use crate::pb::etcdserverpb as pb;
 use crate::server::auth::random_secret;
 use crate::server::blocking::block_on;
 use crate::server::bootstrap::error::Error;
 use crate::server::error::{Refused, texts};
-use crate::server::node::{Enqueued, Node};
-use crate::server::options::Options;
+use crate::server::node::{Enqueued, ServerNode};
+use crate::server::options::ServerOptions;
 use crate::server::write::propose::WriteRequest;
 use crate::server::write::validate;
 use crate::store::auth::{AuthChange, ROOT};
@@ -69,7 +69,7 @@ fn at(path: &Path) -> impl FnOnce(io::Error) -> SeedError {
 /// The WAL must be in its default location. `reused_password` takes the place of a generated one.
 pub(crate) fn create_seeded(
     storage: &Arc<dyn Storage>,
-    options: &Options,
+    options: &ServerOptions,
     mut seed: Seed,
     reused_password: Option<&str>,
 ) -> Result<Option<String>, SeedError> {
@@ -87,7 +87,7 @@ pub(crate) fn create_seeded(
         return Ok(existing_root_password(directory, &seed));
     }
     storage.remove_all(&password_file)?;
-    let is_locked_out = |root: &User| matches!(root.password, Password::Unspecified);
+    let is_locked_out = |root: &SeedUser| matches!(root.password, Password::Unspecified);
     if seed.auth && seed.users.iter().find(|user| user.name == ROOT).is_none_or(is_locked_out) {
         let password = match reused_password {
             Some(password) => password.to_owned(),
@@ -98,7 +98,7 @@ pub(crate) fn create_seeded(
         let password = Password::Text(password);
         match seed.users.iter_mut().find(|user| user.name == ROOT) {
             Some(root) => root.password = password,
-            None => seed.users.push(User {
+            None => seed.users.push(SeedUser {
                 line: None,
                 name: ROOT.to_owned(),
                 password,
@@ -108,8 +108,11 @@ pub(crate) fn create_seeded(
     }
     add_root_role(&mut seed);
 
-    let staged =
-        Options { data_dir: staging.clone(), ahead: wal::Preallocation::Never, ..options.clone() };
+    let staged = ServerOptions {
+        data_dir: staging.clone(),
+        ahead: wal::Preallocation::Never,
+        ..options.clone()
+    };
     let built = build(storage, &staged, &seed).and_then(|()| {
         storage.rename(&staging.join(layout::MEMBER), &member)?;
         Ok(storage.sync_dir(directory)?)
@@ -155,16 +158,20 @@ fn root_password(seed: &Seed) -> Option<String> {
 
 /// Grants the root role to the root user, and defines the role if any user has it.
 fn add_root_role(seed: &mut Seed) {
-    let has_role = |user: &User| user.roles.iter().any(|role| role == ROOT);
+    let has_role = |user: &SeedUser| user.roles.iter().any(|role| role == ROOT);
     if let Some(root) = seed.users.iter_mut().find(|user| user.name == ROOT && !has_role(user)) {
         root.roles.push(ROOT.to_owned());
     }
     if seed.users.iter().any(has_role) && !seed.roles.iter().any(|role| role.name == ROOT) {
-        seed.roles.push(Role { name: ROOT.to_owned(), ..Role::default() });
+        seed.roles.push(SeedRole { name: ROOT.to_owned(), ..SeedRole::default() });
     }
 }
 
-fn build(storage: &Arc<dyn Storage>, options: &Options, seed: &Seed) -> Result<(), SeedError> {
+fn build(
+    storage: &Arc<dyn Storage>,
+    options: &ServerOptions,
+    seed: &Seed,
+) -> Result<(), SeedError> {
     let parts = start(storage, options)?;
     let (node, running) = parts.run(Arc::clone(storage))?;
     let applied = block_on(apply(&node, seed));
@@ -184,7 +191,7 @@ fn rejected(line: Option<usize>, subject: &str) -> impl FnOnce(Refused) -> seed:
     }
 }
 
-async fn apply(node: &Node, seed: &Seed) -> Result<(), seed::Error> {
+async fn apply(node: &ServerNode, seed: &Seed) -> Result<(), seed::Error> {
     let leases: Vec<_> =
         seed.leases.iter().map(|(&id, &ttl)| pb::LeaseGrantRequest { id, ttl }).collect();
     for batch in leases.chunks(BATCH) {
@@ -199,7 +206,7 @@ async fn apply(node: &Node, seed: &Seed) -> Result<(), seed::Error> {
         changes.extend(role_changes(role).map(|it| (role.line, "the role", it)));
     }
     let passwords = &node.auth().passwords;
-    let hash = |user: &User| user.password.text().map(|text| passwords.hash_blocking(text));
+    let hash = |user: &SeedUser| user.password.text().map(|text| passwords.hash_blocking(text));
     for (user, hash) in seed.users.iter().zip(parallel::map(&seed.users, hash)) {
         let hash = hash.transpose().map_err(rejected(user.line, "the user"))?;
         changes.extend(user_changes(user, hash).map(|it| (user.line, "the user", it)));
@@ -218,7 +225,7 @@ async fn apply(node: &Node, seed: &Seed) -> Result<(), seed::Error> {
 }
 
 async fn put_key(
-    node: &Node,
+    node: &ServerNode,
     line: Option<usize>,
     put: &pb::PutRequest,
 ) -> Result<(), seed::Error> {
@@ -227,22 +234,22 @@ async fn put_key(
     })
 }
 
-async fn write(node: &Node, request: WriteRequest) -> Result<(), Refused> {
+async fn write(node: &ServerNode, request: WriteRequest) -> Result<(), Refused> {
     node.check_quota(request.cost())?;
     node.propose(request).await?;
     Ok(())
 }
 
-pub(super) async fn change(node: &Node, change: AuthChange) -> Result<(), Refused> {
+pub(super) async fn change(node: &ServerNode, change: AuthChange) -> Result<(), Refused> {
     node.outcome(enqueue(node, change)?).await?;
     Ok(())
 }
 
-fn enqueue(node: &Node, change: AuthChange) -> Result<Enqueued, Refused> {
+fn enqueue(node: &ServerNode, change: AuthChange) -> Result<Enqueued, Refused> {
     Ok(node.enqueue(None, validate::auth_change(change)?.into_command())?)
 }
 
-fn role_changes(Role { name, permissions, .. }: &Role) -> impl Iterator<Item = AuthChange> {
+fn role_changes(SeedRole { name, permissions, .. }: &SeedRole) -> impl Iterator<Item = AuthChange> {
     let grants = permissions.iter().map(|permission| pb::AuthRoleGrantPermissionRequest {
         name: name.clone(),
         perm: Some(permission.clone()),
@@ -251,7 +258,7 @@ fn role_changes(Role { name, permissions, .. }: &Role) -> impl Iterator<Item = A
     iter::once(add).chain(grants.map(AuthChange::RoleGrantPermission))
 }
 
-fn user_changes(user: &User, hash: Option<String>) -> impl Iterator<Item = AuthChange> {
+fn user_changes(user: &SeedUser, hash: Option<String>) -> impl Iterator<Item = AuthChange> {
     let add = pb::AuthUserAddRequest {
         name: user.name.clone(),
         options: Some(UserAddOptions { no_password: hash.is_none() }),
@@ -263,7 +270,7 @@ fn user_changes(user: &User, hash: Option<String>) -> impl Iterator<Item = AuthC
     iter::once(AuthChange::UserAdd(add)).chain(grants.map(AuthChange::UserGrantRole))
 }
 
-async fn finish(node: &Node, enable_auth: bool) -> Result<(), Refused> {
+async fn finish(node: &ServerNode, enable_auth: bool) -> Result<(), Refused> {
     if enable_auth {
         node.auth().check_token_keys()?;
         change(node, AuthChange::Enable(pb::AuthEnableRequest {})).await?;

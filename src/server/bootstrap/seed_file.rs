@@ -7,7 +7,7 @@ use std::path::Path;
 use crate::base::text::yaml::{self, HEAD_BYTES};
 use crate::base::text::{bounded, is_utf16};
 use crate::format::input::{decode_text, decompress};
-use crate::keys::key_file::seed::{Environment, Error, Password, PasswordReader, Seed};
+use crate::keys::key_file::seed::{Error, Password, PasswordReader, Seed, VariableLookup};
 
 const MAX_BYTES: u64 = 1 << 30;
 
@@ -17,7 +17,7 @@ const MAX_BYTES: u64 = 1 << 30;
 pub(crate) fn read_seed(
     file: Option<&Path>,
     enable_auth: bool,
-    environment: Option<Environment>,
+    environment: Option<VariableLookup>,
 ) -> Result<Option<Seed>, String> {
     let read = |file| read_file(file, environment).map_err(|error| error.in_file(file));
     let mut seed = file.map(read).transpose()?;
@@ -49,7 +49,7 @@ fn read_bytes(path: &Path) -> Result<Vec<u8>, Error> {
     bounded::read(head.chain(input), MAX_BYTES).map_err(unreadable)
 }
 
-fn read_file(path: &Path, environment: Option<Environment>) -> Result<Seed, Error> {
+fn read_file(path: &Path, environment: Option<VariableLookup>) -> Result<Seed, Error> {
     if path.is_dir() {
         let reason = "a seed must be a file; use `ekd --from` for a data directory or a backup";
         return Err(Error::new(None, reason));

@@ -6,7 +6,7 @@
 //!             -> term + 1, empty entry, member attributes, [cluster version]   logged and applied
 //!             -> threads                         node
 //! ```
-//! Crash simulations drive [`Parts`] directly, without the threads.
+//! Crash simulations drive [`ServerParts`] directly, without the threads.
 
 use std::sync::Arc;
 use std::time::Instant;
@@ -22,24 +22,24 @@ use super::create::{self, DIR_MODE};
 use super::directory::OpenedDir;
 use super::error::Error;
 use super::recover;
-use crate::server::auth::Auth;
+use crate::server::auth::SharedAuth;
 use crate::server::cluster::version::version_of;
 use crate::server::maintenance::snapshot::Snapshots;
-use crate::server::options::Options;
+use crate::server::options::ServerOptions;
 use crate::server::paths::Paths;
 use crate::server::state::State;
-use crate::server::write::apply::Applier;
+use crate::server::write::apply::EntryApplier;
 use crate::server::write::batch::{BatchResult, LeaseChange};
 use crate::server::write::persist::Persister;
-use crate::server::write::propose::{ClusterChange, Proposal, WriteRequest};
+use crate::server::write::propose::{ClusterChange, WriteProposal, WriteRequest};
 
-/// The parts of a started server. [`Parts::run`] runs them on threads, whereas a simulation calls
-/// them directly.
+/// The parts of a started server. [`ServerParts::run`] runs them on threads, whereas a simulation
+/// calls them directly.
 #[derive(Debug)]
-pub struct Parts {
+pub struct ServerParts {
     pub state: Arc<State>,
     pub persister: Persister,
-    pub applier: Applier,
+    pub applier: EntryApplier,
     pub committer: Committer,
     pub snapshots: Snapshots,
 }
@@ -48,7 +48,7 @@ pub struct Parts {
 ///
 /// On success, the member is the leader and every previously acknowledged write is visible. Fails
 /// if the directory cannot be read, written or served.
-pub fn start(storage: &Arc<dyn Storage>, options: &Options) -> Result<Parts, Error> {
+pub fn start(storage: &Arc<dyn Storage>, options: &ServerOptions) -> Result<ServerParts, Error> {
     // The format of an unreleased etcd is not final, so only a temporary copy may be modified.
     let versions = if options.is_copy { READABLE } else { WRITABLE };
     let data = DataDir::at(&options.data_dir).with_wal_in(options.wal_dir.as_deref());
@@ -84,10 +84,10 @@ pub fn start(storage: &Arc<dyn Storage>, options: &Options) -> Result<Parts, Err
     let (encoder, appender) = log.split();
     let term = encoder.hard_state().term().max(applier.writer.applied().1) + 1;
     let shared = applier.writer.shared();
-    let auth = Auth::new(options.auth.clone(), &applier.auth);
+    let auth = SharedAuth::new(options.auth.clone(), &applier.auth);
     let state = Arc::new(State::new(member, cluster_id, term, release, shared, options, auth));
     let persister = Persister::new(encoder, appender, member, term);
-    let mut parts = Parts { state, persister, applier, committer, snapshots };
+    let mut parts = ServerParts { state, persister, applier, committer, snapshots };
     parts.start_term(options)?;
     let (size, used) = parts.committer.sizes();
     match options.defrag_from {
@@ -104,9 +104,9 @@ pub fn start(storage: &Arc<dyn Storage>, options: &Options) -> Result<Parts, Err
     Ok(parts)
 }
 
-impl Parts {
+impl ServerParts {
     /// Starts a new term, and writes and applies the leader's first entries.
-    fn start_term(&mut self, options: &Options) -> Result<(), Error> {
+    fn start_term(&mut self, options: &ServerOptions) -> Result<(), Error> {
         self.persister.begin_term()?;
         let state = Arc::clone(&self.state);
         let member = state.member();
@@ -128,7 +128,7 @@ impl Parts {
         }
         let propose = |change| {
             let request = WriteRequest::Cluster(Box::new(change));
-            Proposal::new(request, state.next_id(), state.release(), None)
+            WriteProposal::new(request, state.next_id(), state.release(), None)
         };
         let stepped = self.step(changes.into_iter().map(propose).collect(), Instant::now())?;
         debug_assert!(stepped.proposals.is_empty(), "cluster changes use no quota");
@@ -186,7 +186,11 @@ impl Parts {
     }
 
     /// Persists, applies and publishes a batch of proposals.
-    pub fn step(&mut self, proposals: Vec<Proposal>, now: Instant) -> Result<BatchResult, Error> {
+    pub fn step(
+        &mut self,
+        proposals: Vec<WriteProposal>,
+        now: Instant,
+    ) -> Result<BatchResult, Error> {
         let durable = self.persister.step(proposals)?;
         self.state.set_durable(self.persister.last_index());
         Ok(self.applier.step(durable, &self.state, now)?)

@@ -8,16 +8,16 @@
 use crate::format::schema::Version;
 use crate::pb::write::Release;
 
-use super::members::Cluster;
+use super::members::AppliedCluster;
 use crate::pb::errors;
 use crate::server::cluster::version::version_of;
 use crate::server::error::{self, texts};
-use crate::server::node::Node;
+use crate::server::node::ServerNode;
 use crate::server::write::propose::{ClusterChange, Unanswered};
 
 /// The action of a Downgrade request, with its target version.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub enum Downgrade {
+pub enum DowngradeChange {
     Validate(String),
     Enable(String),
     Cancel,
@@ -25,7 +25,7 @@ pub enum Downgrade {
 
 /// Why a downgrade was rejected. The messages are etcd's.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-pub enum Refused {
+pub enum DowngradeRefused {
     /// The target is not a version.
     #[error("{}", errors::DOWNGRADE_VERSION_FORMAT)]
     Format,
@@ -50,16 +50,20 @@ fn parse(text: &str) -> Option<Version> {
 }
 
 /// Parses a target version and checks that the cluster can be downgraded to it.
-fn validate_target(cluster: &Cluster, release: Release, text: &str) -> Result<Version, Refused> {
-    let target = parse(text).ok_or(Refused::Format)?;
-    let current = cluster.version().ok_or(Refused::NoVersion)?;
+fn validate_target(
+    cluster: &AppliedCluster,
+    release: Release,
+    text: &str,
+) -> Result<Version, DowngradeRefused> {
+    let target = parse(text).ok_or(DowngradeRefused::Format)?;
+    let current = cluster.version().ok_or(DowngradeRefused::NoVersion)?;
     // The WAL format of 3.4 has no downgrade entry.
     let supported = release >= Release::V3_5;
     if !supported || (target.major, target.minor + 1) != (current.major, current.minor) {
-        return Err(Refused::Target);
+        return Err(DowngradeRefused::Target);
     }
     if cluster.downgrade().is_some() {
-        return Err(Refused::InProcess);
+        return Err(DowngradeRefused::InProcess);
     }
     Ok(target)
 }
@@ -69,7 +73,7 @@ fn validate_target(cluster: &Cluster, release: Release, text: &str) -> Result<Ve
 /// During a downgrade, this is the downgrade's target. Otherwise the cluster version is raised to
 /// `release` but never lowered. It can be above `release` if the server was killed soon after an
 /// upgrade, before the storage version changed. etcd also keeps the higher version in that case.
-pub(crate) fn target_version(cluster: &Cluster, release: Release) -> Option<Version> {
+pub(crate) fn target_version(cluster: &AppliedCluster, release: Release) -> Option<Version> {
     let current = cluster.version();
     match cluster.downgrade() {
         Some(target) => Version::parse(target).filter(|target| current != Some(target)),
@@ -79,47 +83,47 @@ pub(crate) fn target_version(cluster: &Cluster, release: Release) -> Option<Vers
     }
 }
 
-impl Node {
+impl ServerNode {
     /// Handles a Downgrade request, and returns the cluster version, such as `3.7`.
-    pub async fn downgrade(&self, action: Downgrade) -> Result<String, Refused> {
-        if let Downgrade::Validate(target) | Downgrade::Enable(target) = &action {
-            parse(target).ok_or(Refused::Format)?;
+    pub async fn downgrade(&self, action: DowngradeChange) -> Result<String, DowngradeRefused> {
+        if let DowngradeChange::Validate(target) | DowngradeChange::Enable(target) = &action {
+            parse(target).ok_or(DowngradeRefused::Format)?;
         }
         let linearizable = self.linearizable().await;
         let state = self.cluster_state();
         let change = match (&action, linearizable) {
             // etcd only logs a failure to cancel.
-            (Downgrade::Cancel, Err(error)) => {
+            (DowngradeChange::Cancel, Err(error)) => {
                 tracing::warn!(%error, "failed to cancel downgrade");
                 None
             }
             (_, Err(error)) => return Err(error.into()),
             // As in etcd, canceling writes no entry unless a downgrade is in progress.
-            (Downgrade::Cancel, Ok(())) => state.cluster.downgrade().map(|_| None),
-            (Downgrade::Validate(target), Ok(())) => {
+            (DowngradeChange::Cancel, Ok(())) => state.cluster.downgrade().map(|_| None),
+            (DowngradeChange::Validate(target), Ok(())) => {
                 validate_target(&state.cluster, self.release(), target)?;
                 None
             }
-            (Downgrade::Enable(target), Ok(())) => {
+            (DowngradeChange::Enable(target), Ok(())) => {
                 Some(Some(validate_target(&state.cluster, self.release(), target)?))
             }
         };
         if let Some(target) = change {
             self.change_cluster(ClusterChange::Downgrade(target)).await?;
         }
-        let version = state.cluster.version().ok_or(Refused::NoVersion)?;
+        let version = state.cluster.version().ok_or(DowngradeRefused::NoVersion)?;
         Ok(format!("{}.{}", version.major, version.minor))
     }
 }
 
-impl From<Refused> for error::Refused {
-    fn from(refused: Refused) -> Self {
+impl From<DowngradeRefused> for error::Refused {
+    fn from(refused: DowngradeRefused) -> Self {
         match refused {
-            Refused::Format => texts::DOWNGRADE_VERSION_FORMAT,
-            Refused::Target => texts::DOWNGRADE_TARGET,
-            Refused::NoVersion => texts::CLUSTER_VERSION_UNKNOWN,
-            Refused::InProcess => texts::DOWNGRADE_IN_PROCESS,
-            Refused::Unanswered(unanswered) => unanswered.into(),
+            DowngradeRefused::Format => texts::DOWNGRADE_VERSION_FORMAT,
+            DowngradeRefused::Target => texts::DOWNGRADE_TARGET,
+            DowngradeRefused::NoVersion => texts::CLUSTER_VERSION_UNKNOWN,
+            DowngradeRefused::InProcess => texts::DOWNGRADE_IN_PROCESS,
+            DowngradeRefused::Unanswered(unanswered) => unanswered.into(),
         }
     }
 }
@@ -130,23 +134,27 @@ mod tests {
 
     #[test]
     fn target_must_be_one_minor_version_below() {
-        let cluster = Cluster { version: Some(Version::new(3, 7, 0)), ..Cluster::default() };
+        let cluster =
+            AppliedCluster { version: Some(Version::new(3, 7, 0)), ..AppliedCluster::default() };
         let validate = |text: &str| validate_target(&cluster, Release::V3_7, text);
         for text in ["3.6", "3.6.0", "3.6.9"] {
             assert_eq!(validate(text), Ok(Version::new(3, 6, 0)), "{text}");
         }
         for text in ["3.5.0", "3.7.0", "3.8", "2.6"] {
-            assert_eq!(validate(text), Err(Refused::Target), "{text}");
+            assert_eq!(validate(text), Err(DowngradeRefused::Target), "{text}");
         }
         for text in ["", "3", "x", "3.x", "3.6.0.0"] {
-            assert_eq!(validate(text), Err(Refused::Format), "{text}");
+            assert_eq!(validate(text), Err(DowngradeRefused::Format), "{text}");
         }
         let mut running = cluster.clone();
         running.downgrade.enabled = true;
-        assert_eq!(validate_target(&running, Release::V3_7, "3.6"), Err(Refused::InProcess));
         assert_eq!(
-            validate_target(&Cluster::default(), Release::V3_7, "3.6"),
-            Err(Refused::NoVersion)
+            validate_target(&running, Release::V3_7, "3.6"),
+            Err(DowngradeRefused::InProcess)
+        );
+        assert_eq!(
+            validate_target(&AppliedCluster::default(), Release::V3_7, "3.6"),
+            Err(DowngradeRefused::NoVersion)
         );
     }
 
@@ -154,13 +162,13 @@ mod tests {
     fn only_a_downgrade_lowers_the_version() {
         let at = |minor, downgrade: Option<&str>| {
             let version = Some(Version::new(3, minor, 0));
-            let mut cluster = Cluster { version, ..Cluster::default() };
+            let mut cluster = AppliedCluster { version, ..AppliedCluster::default() };
             cluster.downgrade.enabled = downgrade.is_some();
             cluster.downgrade.target_version = downgrade.unwrap_or_default().to_owned();
             cluster
         };
         let minor =
-            |cluster: &Cluster, release| target_version(cluster, release).map(|to| to.minor);
+            |cluster: &AppliedCluster, release| target_version(cluster, release).map(|to| to.minor);
         assert_eq!(minor(&at(7, None), Release::V3_7), None);
         assert_eq!(minor(&at(7, Some("3.6.0")), Release::V3_7), Some(6));
         assert_eq!(minor(&at(6, Some("3.6.0")), Release::V3_7), None);

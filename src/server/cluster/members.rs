@@ -15,14 +15,14 @@ use crate::format::schema::{
 use crate::format::wal::ConfChangeType;
 use crate::pb::raftpb;
 use crate::pb::write::Release;
-use crate::store::Writer;
+use crate::store::StoreWriter;
 
 use crate::pb::errors;
 use crate::server::write::propose::{ClusterChange, Conf};
 
 /// Why a membership change was rejected. The messages are etcd's, except for `Guarded`.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-pub enum Refused {
+pub enum MembershipRefused {
     #[error("{}", errors::MEMBER_EXISTS)]
     Exists,
     #[error("{}", errors::PEER_URL_EXISTS)]
@@ -45,12 +45,12 @@ pub enum Refused {
     LearnerNotReady,
     #[error("{}", errors::TOO_MANY_LEARNERS)]
     TooManyLearners,
-    /// [`Rules::guard`] is set, and the change would add a second voter.
+    /// [`MembershipRules::guard`] is set, and the change would add a second voter.
     #[error("{}", errors::MEMBERSHIP_GUARDED)]
     Guarded,
 }
 
-impl From<Refusal> for Refused {
+impl From<Refusal> for MembershipRefused {
     fn from(refusal: Refusal) -> Self {
         match refusal {
             Refusal::Exists => Self::Exists,
@@ -64,7 +64,7 @@ impl From<Refusal> for Refused {
 
 /// A requested membership change.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub enum MemberChange {
+pub enum MemberRequest {
     /// Adds a member. Its ID is derived from `peer_urls` and from `now`, in Unix seconds.
     Add {
         peer_urls: Vec<String>,
@@ -81,7 +81,7 @@ pub enum MemberChange {
 
 /// The limits on membership changes.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Rules {
+pub struct MembershipRules {
     /// `--strict-reconfig-check`.
     pub strict: bool,
     /// `--guard-membership`, which rejects a second voter.
@@ -90,7 +90,7 @@ pub struct Rules {
     pub max_learners: usize,
 }
 
-impl Default for Rules {
+impl Default for MembershipRules {
     fn default() -> Self {
         Self { strict: true, guard: false, max_learners: MAX_LEARNERS }
     }
@@ -98,7 +98,7 @@ impl Default for Rules {
 
 /// The applied membership, cluster version and downgrade state.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
-pub(crate) struct Cluster {
+pub(crate) struct AppliedCluster {
     pub(crate) members: BTreeMap<u64, Member>,
     pub(crate) removed: BTreeSet<u64>,
     /// `None` until the first version entry.
@@ -110,7 +110,7 @@ fn started(member: &Member) -> bool {
     !member.name.is_empty()
 }
 
-impl Cluster {
+impl AppliedCluster {
     /// Returns the members, ordered by ID.
     pub(crate) fn members(&self) -> impl Iterator<Item = &Member> {
         self.members.values()
@@ -152,33 +152,33 @@ impl Cluster {
     /// Checks that a change may be proposed, and converts it to a WAL entry with request ID `id`.
     pub(crate) fn validate_change(
         &self,
-        change: &MemberChange,
+        change: &MemberRequest,
         id: u64,
-        rules: Rules,
-    ) -> Result<Conf, Refused> {
+        rules: MembershipRules,
+    ) -> Result<Conf, MembershipRefused> {
         match change {
-            MemberChange::Add { peer_urls, learner, now } => {
+            MemberRequest::Add { peer_urls, learner, now } => {
                 let urls =
                     crate::maintain::PeerUrl::parse_all(peer_urls.iter().map(String::as_str))
-                        .map_err(|_| Refused::BadUrls)?;
+                        .map_err(|_| MembershipRefused::BadUrls)?;
                 if urls.is_empty() {
-                    return Err(Refused::BadUrls);
+                    return Err(MembershipRefused::BadUrls);
                 }
                 if !learner {
                     let (count, running) = self.count();
                     let alone = running == 1 && count == 1;
                     let quorum = count.div_ceil(2) + 1;
                     if rules.strict && !alone && running < quorum {
-                        return Err(Refused::NotEnoughStarted);
+                        return Err(MembershipRefused::NotEnoughStarted);
                     }
                 }
                 // etcd requires a connection to every other voter. This server never connects to
                 // another member.
                 if rules.strict && self.voters().nth(1).is_some() {
-                    return Err(Refused::Unhealthy);
+                    return Err(MembershipRefused::Unhealthy);
                 }
                 if rules.guard && !learner {
-                    return Err(Refused::Guarded);
+                    return Err(MembershipRefused::Guarded);
                 }
                 let peer_urls: Vec<String> = urls.iter().map(ToString::to_string).collect();
                 let node = crate::maintain::member_id(&peer_urls, "", Some(*now));
@@ -188,7 +188,7 @@ impl Cluster {
                     if *learner { ConfChangeType::AddLearnerNode } else { ConfChangeType::AddNode };
                 Ok(Conf { id, kind, node, member: Some(member), promote: false })
             }
-            MemberChange::Remove(node) => {
+            MemberRequest::Remove(node) => {
                 let voter = self.member(*node).is_none_or(|member| !member.is_learner);
                 let left = || self.voters().filter(|member| member.id != *node);
                 let count = left().count();
@@ -196,18 +196,18 @@ impl Cluster {
                 // Removing the last voter is rejected even without the strict check. etcd allows
                 // it, and then crashes at every start.
                 if voter && (count == 0 || rules.strict && running < quorum(count)) {
-                    return Err(Refused::NotEnoughStarted);
+                    return Err(MembershipRefused::NotEnoughStarted);
                 }
                 let kind = ConfChangeType::RemoveNode;
                 Ok(Conf { id, kind, node: *node, member: None, promote: false })
             }
-            MemberChange::Update { id: node, peer_urls } => {
+            MemberRequest::Update { id: node, peer_urls } => {
                 // etcd accepts invalid or missing URLs, and then crashes. For an unknown member,
                 // the "not found" error takes precedence.
                 let urls =
                     crate::maintain::PeerUrl::parse_all(peer_urls.iter().map(String::as_str)).ok();
                 if self.member(*node).is_some() && urls.is_none_or(|urls| urls.is_empty()) {
-                    return Err(Refused::BadUrls);
+                    return Err(MembershipRefused::BadUrls);
                 }
                 // etcd normalizes the URLs of a new member, but stores updated URLs as given.
                 let peer_urls = peer_urls.clone();
@@ -215,11 +215,11 @@ impl Cluster {
                 let kind = ConfChangeType::UpdateNode;
                 Ok(Conf { id, kind, node: *node, member: Some(member), promote: false })
             }
-            MemberChange::Promote(node) => {
+            MemberRequest::Promote(node) => {
                 // As in etcd, these rejections do not reach the WAL. A learner can never catch up,
                 // because this server has no peer listener.
-                if self.member(*node).ok_or(Refused::NotFound)?.is_learner {
-                    return Err(Refused::LearnerNotReady);
+                if self.member(*node).ok_or(MembershipRefused::NotFound)?.is_learner {
+                    return Err(MembershipRefused::LearnerNotReady);
                 }
                 let member = Some(Member { id: *node, ..Member::default() });
                 let kind = ConfChangeType::AddNode;
@@ -239,7 +239,7 @@ impl Cluster {
         conf: &Conf,
         max_learners: usize,
         rows: &mut ClusterRows<'_>,
-    ) -> Result<(), Refused> {
+    ) -> Result<(), MembershipRefused> {
         let member = conf.member.as_ref();
         let asked = ChangeRequest {
             kind: conf.kind,
@@ -286,7 +286,7 @@ impl Cluster {
         change: &ClusterChange,
         max_learners: usize,
         rows: &mut ClusterRows<'_>,
-    ) -> Result<(), Refused> {
+    ) -> Result<(), MembershipRefused> {
         match change {
             ClusterChange::Nothing => {}
             ClusterChange::Attributes { member, name, client_urls } => {
@@ -326,7 +326,7 @@ impl Cluster {
     }
 }
 
-impl Membership for Cluster {
+impl Membership for AppliedCluster {
     fn learner(&self, id: u64) -> Option<bool> {
         self.member(id).map(|member| member.is_learner)
     }
@@ -350,7 +350,7 @@ impl Membership for Cluster {
 pub(crate) struct ClusterRows<'w> {
     /// `None` writes nothing. Recovery uses it for a dry run, and for entries that the database
     /// already reflects.
-    pub(crate) writer: Option<&'w mut Writer>,
+    pub(crate) writer: Option<&'w mut StoreWriter>,
     pub(crate) release: Release,
 }
 

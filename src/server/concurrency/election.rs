@@ -14,14 +14,14 @@ use crate::pb::v3electionpb::{
     ProclaimResponse, ResignRequest, ResignResponse,
 };
 use crate::server::error::Refused;
-use crate::server::grpc::transport::router::Interrupt;
-use crate::server::grpc::{Call, Outgoing, StreamClosed, Table};
+use crate::server::grpc::transport::router::CallInterrupt;
+use crate::server::grpc::{MethodTable, Outgoing, ServerCall, StreamClosed};
 use crate::server::net::context::Local;
 
 const NO_LEADER: Refused = Refused::new(Code::Unknown, "election: no leader");
 const MISSING_LEADER: Refused = Refused::new(Code::Unknown, "\"leader\" field must be provided");
 
-pub(super) fn methods(table: Table<Local>) -> Table<Local> {
+pub(super) fn methods(table: MethodTable<Local>) -> MethodTable<Local> {
     table
         .blocking("/v3electionpb.Election/Campaign", campaign)
         .unary("/v3electionpb.Election/Proclaim", proclaim)
@@ -32,9 +32,9 @@ pub(super) fn methods(table: Table<Local>) -> Table<Local> {
 
 async fn campaign(
     local: Rc<Local>,
-    call: Call,
+    call: ServerCall,
     request: CampaignRequest,
-    interrupt: Interrupt,
+    interrupt: CallInterrupt,
 ) -> Result<CampaignResponse, Refused> {
     let CampaignRequest { name, lease, value } = request;
     let contender = Contender { name: name.clone(), lease, value: Some(value) };
@@ -47,7 +47,7 @@ async fn campaign(
 
 async fn proclaim(
     local: Rc<Local>,
-    call: Call,
+    call: ServerCall,
     request: ProclaimRequest,
 ) -> Result<ProclaimResponse, Refused> {
     let leader = request.leader.ok_or(MISSING_LEADER)?;
@@ -60,7 +60,7 @@ async fn proclaim(
 
 async fn resign(
     local: Rc<Local>,
-    call: Call,
+    call: ServerCall,
     request: ResignRequest,
 ) -> Result<ResignResponse, Refused> {
     let leader = request.leader.ok_or(MISSING_LEADER)?;
@@ -70,7 +70,7 @@ async fn resign(
 
 async fn leader(
     local: Rc<Local>,
-    call: Call,
+    call: ServerCall,
     request: LeaderRequest,
 ) -> Result<LeaderResponse, Refused> {
     let mut reply = KvClient { local, call }.range(queue::front(&request.name)).await?;
@@ -79,7 +79,7 @@ async fn leader(
 
 async fn observe(
     local: Rc<Local>,
-    call: Call,
+    call: ServerCall,
     request: LeaderRequest,
     out: Outgoing<LeaderResponse>,
 ) -> Result<(), Refused> {

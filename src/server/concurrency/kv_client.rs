@@ -12,7 +12,7 @@ use crate::pb::etcdserverpb::{
 };
 use crate::pb::nested::Deep;
 use crate::server::error::Refused;
-use crate::server::grpc::Call;
+use crate::server::grpc::ServerCall;
 use crate::server::grpc::services::{kv, lease};
 use crate::server::net::context::Local;
 
@@ -22,7 +22,7 @@ const DEFAULT_LEASE_TTL: i64 = 60;
 /// An in-process client. As in etcd, its errors keep their text but have the code `Unknown`.
 pub(super) struct KvClient {
     pub(super) local: Rc<Local>,
-    pub(super) call: Call,
+    pub(super) call: ServerCall,
 }
 
 impl KvClient {
@@ -50,7 +50,7 @@ impl KvClient {
 
     async fn send<Q, R>(
         &self,
-        handler: impl AsyncFn(Rc<Local>, Call, Q) -> Result<R, Refused>,
+        handler: impl AsyncFn(Rc<Local>, ServerCall, Q) -> Result<R, Refused>,
         request: Q,
     ) -> Result<R, Refused> {
         handler(Rc::clone(&self.local), self.call.clone(), request).await.map_err(Refused::unknown)

@@ -10,9 +10,9 @@ mod lock;
 mod queue;
 mod watcher;
 
-use crate::server::grpc::Table;
+use crate::server::grpc::MethodTable;
 use crate::server::net::context::Local;
 
-pub(crate) fn methods(table: Table<Local>) -> Table<Local> {
+pub(crate) fn methods(table: MethodTable<Local>) -> MethodTable<Local> {
     election::methods(lock::methods(table))
 }

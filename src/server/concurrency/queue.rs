@@ -12,7 +12,7 @@ use crate::pb::etcdserverpb::range_request::{SortOrder, SortTarget};
 use crate::pb::etcdserverpb::response_op::Response;
 use crate::pb::status::Code;
 use crate::server::error::{Refused, texts};
-use crate::server::grpc::transport::router::Interrupt;
+use crate::server::grpc::transport::router::CallInterrupt;
 use crate::server::net::context::Local;
 use crate::server::read;
 use crate::server::write::propose::WriteRequest;
@@ -61,7 +61,7 @@ impl Contender {
     pub(super) async fn acquire(
         self,
         client: KvClient,
-        interrupt: Interrupt,
+        interrupt: CallInterrupt,
     ) -> Result<(Ticket, i64), Refused> {
         // Use a separate task, so that the writes finish even if the client cancels this call.
         let (waiting, canceled) = oneshot::channel::<()>();

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use super::fault::{Calls, PendingFault};
-use crate::server::grpc::transport::injection::Effect;
+use crate::server::grpc::transport::injection::InjectedEffect;
 
 const MAX_DELAY: Duration = Duration::from_secs(3600);
 
@@ -57,6 +57,6 @@ impl Delay {
         if self.duration > MAX_DELAY {
             return Err(format!("a delay must be at most {} seconds", MAX_DELAY.as_secs()));
         }
-        self.calls.validate(Effect::Delay(self.duration))
+        self.calls.validate(InjectedEffect::Delay(self.duration))
     }
 }

@@ -3,7 +3,7 @@
 use crate::pb::errors;
 use crate::pb::status::Code;
 use crate::server::error::{Refused, texts};
-use crate::server::grpc::transport::injection::{Effect, Injection};
+use crate::server::grpc::transport::injection::{InjectedEffect, Injection};
 use crate::server::net::listener_kind::ListenerKind;
 use crate::server::net::routes::table;
 
@@ -96,14 +96,14 @@ impl Fault {
             let names = ERRORS.each_ref().map(|(name, _)| *name).join(", ");
             return Err(format!("error must be one of {names}; found {:?}", self.error));
         };
-        self.calls.validate(Effect::Error(error.clone()))
+        self.calls.validate(InjectedEffect::Error(error.clone()))
     }
 }
 
 impl Calls {
     pub(super) const ONE: Self = Self { method: None, count: 1, after_apply: false };
 
-    pub(super) fn validate(self, effect: Effect) -> Result<PendingFault, String> {
+    pub(super) fn validate(self, effect: InjectedEffect) -> Result<PendingFault, String> {
         if self.count == 0 {
             return Err("count must be at least 1".to_owned());
         }

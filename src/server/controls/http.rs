@@ -11,10 +11,10 @@ use serde_json::{Value, json};
 
 use super::fault::Calls;
 use super::{Controls, Delay, Fault, OpenConnection, Restart};
-use crate::server::grpc::Body;
-use crate::server::net::health::Query;
+use crate::server::grpc::ResponseBody;
+use crate::server::net::health::QueryString;
 use crate::server::net::http::with_body;
-use crate::server::node::Node;
+use crate::server::node::ServerNode;
 
 pub(crate) const PREFIX: &str = "/ekd/test/";
 
@@ -27,9 +27,9 @@ fn invalid(reason: impl Into<String>) -> Rejection {
 /// Handles a request whose path starts with [`PREFIX`]. `controls` is `None` if they are disabled.
 pub(crate) async fn respond(
     controls: Option<&(Arc<Controls>, OpenConnection)>,
-    node: &Node,
+    node: &ServerNode,
     request: Request<Incoming>,
-) -> Response<Body> {
+) -> Response<ResponseBody> {
     let (status, body) = match run(controls, node, request).await {
         Ok(body) => (StatusCode::OK, body),
         Err((status, reason)) => (status, json!({ "error": reason })),
@@ -45,7 +45,7 @@ pub(crate) async fn respond(
 
 async fn run(
     controls: Option<&(Arc<Controls>, OpenConnection)>,
-    node: &Node,
+    node: &ServerNode,
     request: Request<Incoming>,
 ) -> Result<Value, Rejection> {
     let Some((controls, caller)) = controls else {
@@ -64,7 +64,7 @@ async fn run(
     if Limited::new(body, 0).collect().await.is_err() {
         return Err(invalid("the body must be empty; put the parameters in the query string"));
     }
-    let query = Query::parse(head.uri.query().unwrap_or_default());
+    let query = QueryString::parse(head.uri.query().unwrap_or_default());
     let restart = async |restart| match controls.restart(restart, caller).await {
         Ok(()) => Ok(json!({})),
         Err(reason) => Err((StatusCode::CONFLICT, reason.to_owned())),
@@ -116,7 +116,7 @@ fn duration(seconds: &str) -> Result<Duration, Rejection> {
 }
 
 /// Reads the parameters that select calls. Also returns the value of the parameter `effect`.
-fn calls<'a>(query: &'a Query, effect: &str) -> Result<(&'a str, Calls), String> {
+fn calls<'a>(query: &'a QueryString, effect: &str) -> Result<(&'a str, Calls), String> {
     let [effect, method, count, when] = query.only([effect, "method", "count", "when"])?;
     let count = count.unwrap_or("1");
     let invalid = |_| format!("count must be between 1 and {}, found {count:?}", u32::MAX);

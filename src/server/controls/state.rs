@@ -10,14 +10,14 @@ use super::delay::Delay;
 use super::fault::{Fault, PendingFault};
 use super::restart::{OpenConnection, Restart, Restarts};
 use crate::server::error::Refused;
-use crate::server::grpc::Stop;
+use crate::server::grpc::TransportStop;
 use crate::server::grpc::transport::injection::Injection;
 use crate::server::lessor::MAX_EXPIRED_PER_SCAN;
-use crate::server::node::Node;
+use crate::server::node::ServerNode;
 use crate::server::request_log::RequestSink;
 use crate::server::sync::lock;
 use crate::server::write::propose::Unanswered;
-use crate::store::Refusal;
+use crate::store::ApplyRefusal;
 
 const MAX_PENDING_FAULTS: usize = 1024;
 
@@ -78,14 +78,18 @@ impl Controls {
     }
 
     /// Ages every lease. Returns how many expired, once their keys are deleted.
-    pub(crate) async fn advance_leases(&self, node: &Node, by: Duration) -> Result<usize, Refused> {
+    pub(crate) async fn advance_leases(
+        &self,
+        node: &ServerNode,
+        by: Duration,
+    ) -> Result<usize, Refused> {
         let expired = node.lessor().advance(Instant::now(), by);
         let sink = self.request_sink.as_ref();
         for batch in expired.chunks(MAX_EXPIRED_PER_SCAN) {
             for revoked in join_all(batch.iter().map(|id| node.revoke_expired(*id, sink))).await {
                 match revoked {
                     // A client or the expiry task may have revoked it first.
-                    Ok(()) | Err(Unanswered::Refused(Refusal::LeaseNotFound)) => {}
+                    Ok(()) | Err(Unanswered::Refused(ApplyRefusal::LeaseNotFound)) => {}
                     Err(error) => return Err(error.into()),
                 }
             }
@@ -107,7 +111,7 @@ impl Controls {
     }
 
     /// Registers a runtime, and returns the task that drops its streams on request.
-    pub(crate) fn attach(&self, stop: Stop) -> impl Future<Output = ()> + use<> {
+    pub(crate) fn attach(&self, stop: TransportStop) -> impl Future<Output = ()> + use<> {
         let (sender, mut requests) = mpsc::channel(1);
         lock(&self.runtimes).push(sender);
         async move {

@@ -17,8 +17,8 @@ use crate::format::data_dir::layout;
 use crate::format::input;
 use crate::keys::key_file::seed::Seed;
 use crate::server::{
-    self, Address, Data, GRPC_OVERHEAD_BYTES, Launch, ListenerKind, Options, Security,
-    ServerBuilder, Socket, Supervisor, TlsListener,
+    self, BoundSocket, DataOptions, GRPC_OVERHEAD_BYTES, ListenAddress, ListenerKind, Security,
+    ServerBuilder, ServerLaunch, ServerOptions, ServerSupervisor, TlsListener,
 };
 use crate::store::auth::ROOT;
 
@@ -152,14 +152,14 @@ impl Builder {
         let seed = self.read_seed()?;
         let scheme = if self.auto_mtls { "https" } else { "http" };
         let address = SocketAddr::from((Ipv4Addr::LOCALHOST, self.port));
-        let (endpoint, socket) = Socket::bind(&Address::Tcp(address), false)
+        let (endpoint, socket) = BoundSocket::bind(&ListenAddress::Tcp(address), false)
             .and_then(|socket| Ok((format!("{scheme}://{}", socket.address()?), socket)))
             .map_err(|source| Error::Bind { address, source })?;
 
         let (root, temporary) = self.directory()?;
         // A reset replaces a temporary data directory, so the certificates stay outside it.
         let data_dir = if temporary.is_some() { root.join("data") } else { root.clone() };
-        let mut options = Options::new(data_dir);
+        let mut options = ServerOptions::new(data_dir);
         options.client_urls = vec![endpoint.clone()];
         options.max_request_bytes = self.max_request_bytes.unwrap_or(options.max_request_bytes);
         if temporary.is_some() {
@@ -203,12 +203,18 @@ impl Builder {
             None => Security::Plaintext,
         };
         let builder = self.listen(socket, security, &data.options);
-        let launch = Launch { builder, data, node, running, test_controls: self.test_controls };
-        let supervisor = Some(Supervisor::start(launch, || {})?);
+        let launch =
+            ServerLaunch { builder, data, node, running, test_controls: self.test_controls };
+        let supervisor = Some(ServerSupervisor::start(launch, || {})?);
         Ok(Server { endpoint, config, supervisor, _temporary: temporary })
     }
 
-    fn listen(&self, socket: Socket, security: Security, options: &Options) -> ServerBuilder {
+    fn listen(
+        &self,
+        socket: BoundSocket,
+        security: Security,
+        options: &ServerOptions,
+    ) -> ServerBuilder {
         let sockets = vec![(ListenerKind::Client, socket, security)];
         let mut server = ServerBuilder { sockets, runtimes: self.threads, ..Default::default() };
         server.limits.receive = options.max_request_bytes.saturating_add(GRPC_OVERHEAD_BYTES);
@@ -226,10 +232,10 @@ impl Builder {
         server::read_seed(self.seed.as_deref(), self.auto_auth, None).map_err(Error::Seed)
     }
 
-    fn data(&self, options: Options) -> Result<Data, Error> {
+    fn data(&self, options: ServerOptions) -> Result<DataOptions, Error> {
         let Source::Backup(path) = &self.data else {
             let storage = server::on_disk(matches!(self.data, Source::Directory(_)), false);
-            return Ok(Data { storage, options });
+            return Ok(DataOptions { storage, options });
         };
         open_backup(path, options).map_err(|source| Error::Backup { path: path.clone(), source })
     }
@@ -280,12 +286,13 @@ fn stays_locked(database: &Path) -> bool {
 
 fn open_backup(
     path: &Path,
-    mut options: Options,
-) -> Result<Data, Box<dyn std::error::Error + Send + Sync>> {
-    let input = input::open(path, &input::Options::default(), &|_, _| ControlFlow::Continue(()))?;
+    mut options: ServerOptions,
+) -> Result<DataOptions, Box<dyn std::error::Error + Send + Sync>> {
+    let input =
+        input::open(path, &input::InputOptions::default(), &|_, _| ControlFlow::Continue(()))?;
     input.log_warnings();
     options.fit_quota_to(input.path());
-    Ok(Data::from_backup(&input, server::on_disk(false, false), options)?)
+    Ok(DataOptions::from_backup(&input, server::on_disk(false, false), options)?)
 }
 
 #[cfg(test)]

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use super::{Delay, Error, Fault, Server};
-use crate::server::Supervisor;
+use crate::server::ServerSupervisor;
 use crate::server::blocking::block_on;
 use crate::server::controls::{Controls, Restart};
 
@@ -103,7 +103,7 @@ impl Server {
         Err(Error::Control("the server has failed; `stop` returns the reason".to_owned()))
     }
 
-    fn supervisor(&self) -> &Supervisor {
+    fn supervisor(&self) -> &ServerSupervisor {
         self.supervisor.as_ref().expect("stopping consumes the server")
     }
 

@@ -7,14 +7,14 @@ use tempfile::TempDir;
 
 use super::{Builder, Error};
 use crate::client::{Client, Config};
-use crate::server::Supervisor;
+use crate::server::ServerSupervisor;
 
 /// A running server. Dropping it stops the server, as [`Server::stop`] does.
 #[must_use = "the server stops when it is dropped"]
 pub struct Server {
     pub(super) endpoint: String,
     pub(super) config: Config,
-    pub(super) supervisor: Option<Supervisor>,
+    pub(super) supervisor: Option<ServerSupervisor>,
     /// Removed after the server has stopped.
     pub(super) _temporary: Option<TempDir>,
 }

@@ -16,7 +16,7 @@ use super::routes::Route;
 use super::rpc::{Replies, Rpc, rejected};
 use crate::pb::status::Code;
 use crate::server::error::Refused;
-use crate::server::grpc::{Body, Served};
+use crate::server::grpc::{ResponseBody, Served};
 use crate::server::net::context::Local;
 use crate::server::net::http::{discard_body, with_body};
 
@@ -29,7 +29,7 @@ pub(crate) async fn respond(
     grpc: &Served<Local>,
     peer: Option<SocketAddr>,
     request: Request<Incoming>,
-) -> Result<Response<Body>, Refused> {
+) -> Result<Response<ResponseBody>, Refused> {
     let Some(route) = Route::find(request.uri().path()) else {
         let error = rejected(grpc, request.uri().path(), peer)(NOT_FOUND);
         discard_body(request).await;
@@ -51,8 +51,8 @@ pub(crate) async fn respond(
     let streams = route.method.is_server_streaming();
     match replies.next().await {
         Ok(Some(first)) if streams => Ok(success(lines(first, replies))),
-        Ok(Some(reply)) => Ok(success(Body::plain(reply))),
-        Ok(None) => Ok(Response::new(Body::plain(""))),
+        Ok(Some(reply)) => Ok(success(ResponseBody::plain(reply))),
+        Ok(None) => Ok(Response::new(ResponseBody::plain(""))),
         Err(error) if streams => {
             Ok(with_body(http_status(error.code), JSON, encode::stream_error(&error)))
         }
@@ -61,15 +61,15 @@ pub(crate) async fn respond(
 }
 
 /// Sends each reply as its own chunk, because some clients parse chunks instead of lines.
-fn lines(first: Bytes, replies: Replies) -> Body {
+fn lines(first: Bytes, replies: Replies) -> ResponseBody {
     let rest = stream::try_unfold(replies, |mut replies| async {
         replies.next().await.map(|line| line.map(|line| (line, replies)))
     });
     let rest = rest.map(|line| line.unwrap_or_else(|error| encode::stream_error(&error).into()));
-    Body::chunks(stream::iter([first]).chain(rest).boxed_local())
+    ResponseBody::chunks(stream::iter([first]).chain(rest).boxed_local())
 }
 
-fn success(body: Body) -> Response<Body> {
+fn success(body: ResponseBody) -> Response<ResponseBody> {
     static GRPC_TYPE: HeaderName = HeaderName::from_static("grpc-metadata-content-type");
     let mut response = Response::new(body);
     response.headers_mut().insert(CONTENT_TYPE, JSON);
@@ -77,7 +77,7 @@ fn success(body: Body) -> Response<Body> {
     response
 }
 
-pub(crate) fn error_response(error: &Refused) -> Response<Body> {
+pub(crate) fn error_response(error: &Refused) -> Response<ResponseBody> {
     let mut response = with_body(http_status(error.code), JSON, encode::error(error));
     if error.code == Code::Unauthenticated
         && let Ok(challenge) = HeaderValue::from_str(&error.text)

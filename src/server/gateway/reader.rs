@@ -5,11 +5,11 @@ use futures_util::StreamExt as _;
 
 use crate::pb::status::Code;
 use crate::server::error::Refused;
-use crate::server::grpc::Limits;
-use crate::server::grpc::transport::frame::{Chunks, Reservation, Unfinished};
+use crate::server::grpc::TransportLimits;
+use crate::server::grpc::transport::frame::{Chunks, Reservation, UnfinishedBytes};
 
 /// Returns the size limit of one JSON message. It leaves room for base64 and field names.
-pub(super) fn max_json_bytes(limits: &Limits) -> usize {
+pub(super) fn max_json_bytes(limits: &TransportLimits) -> usize {
     limits.receive.saturating_mul(2)
 }
 
@@ -30,7 +30,7 @@ pub(super) struct JsonReader {
 impl JsonReader {
     /// Creates a reader. `body` must be a fused stream. Buffered bytes count toward `unfinished`,
     /// the runtime's total of partly received requests.
-    pub(super) fn new(body: Chunks, limits: &Limits, unfinished: Unfinished) -> Self {
+    pub(super) fn new(body: Chunks, limits: &TransportLimits, unfinished: UnfinishedBytes) -> Self {
         let reservation = Reservation::new(unfinished, limits.unfinished);
         Self { body, buffer: BytesMut::new(), limit: max_json_bytes(limits), reservation }
     }
@@ -127,8 +127,11 @@ mod tests {
     async fn messages_do_not_depend_on_chunk_boundaries() {
         let text = concat!(r#" {"a":"}\"\\"}{"b":{}}"#, "\r\n", r#"{"c":"#);
         for size in 1..=text.len() {
-            let mut reader =
-                JsonReader::new(body(text, size), &Limits::default(), Unfinished::default());
+            let mut reader = JsonReader::new(
+                body(text, size),
+                &TransportLimits::default(),
+                UnfinishedBytes::default(),
+            );
             let mut messages = Vec::new();
             while let Some(message) = reader.next_message().await.unwrap() {
                 messages.push(message);
@@ -139,8 +142,8 @@ mod tests {
 
     #[tokio::test]
     async fn readers_share_one_memory_budget() {
-        let limits = Limits { unfinished: 12, ..Limits::default() };
-        let total = Unfinished::default();
+        let limits = TransportLimits { unfinished: 12, ..TransportLimits::default() };
+        let total = UnfinishedBytes::default();
         let reader = |size| JsonReader::new(body("0123456789", size), &limits, total.clone());
         let mut first = reader(5);
         first.read_to_end().await.unwrap();

@@ -17,9 +17,9 @@ use crate::pb::framing::{Frames, HEADER_BYTES};
 use crate::pb::status::Code;
 use crate::server::error::Refused;
 use crate::server::grpc::transport::call;
-use crate::server::grpc::transport::frame::{Chunks, Encoding};
+use crate::server::grpc::transport::frame::{Chunks, GrpcEncoding};
 use crate::server::grpc::transport::observer::Rejected;
-use crate::server::grpc::{Body, Call, Served};
+use crate::server::grpc::{ResponseBody, Served, ServerCall};
 use crate::server::net::context::Local;
 
 /// How long a client has to send the request of a method that takes a single message.
@@ -34,7 +34,7 @@ static CONVERSION_SLOTS: Semaphore = Semaphore::const_new(4);
 /// A gateway call whose body has not been read yet.
 pub(super) struct Rpc {
     pub(super) route: &'static Route,
-    call: Call,
+    call: ServerCall,
 }
 
 impl Rpc {
@@ -44,13 +44,13 @@ impl Rpc {
         headers: &HeaderMap,
         peer: Option<SocketAddr>,
     ) -> Result<Self, Refused> {
-        let call = Call {
+        let call = ServerCall {
             method: route.rpc,
             streams: route.method.is_server_streaming(),
             deadline: deadline(headers)?,
             peer,
             headers: metadata(headers),
-            encoding: Encoding::Identity,
+            encoding: GrpcEncoding::Identity,
             common_name: None,
             via_gateway: true,
         };
@@ -94,7 +94,7 @@ pub(crate) fn rejected<'a>(
 /// The replies of a call. Dropping this cancels the call.
 pub(super) struct Replies {
     route: &'static Route,
-    body: Body,
+    body: ResponseBody,
     frames: Frames,
 }
 
@@ -195,12 +195,12 @@ async fn convert(
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::server::grpc::Limits;
+    use crate::server::grpc::TransportLimits;
 
     #[tokio::test(start_paused = true)]
     async fn stalled_body_times_out() {
         let body = stream::iter([Ok("{".into())]).chain(stream::pending()).boxed_local();
-        let reader = JsonReader::new(body, &Limits::default(), Default::default());
+        let reader = JsonReader::new(body, &TransportLimits::default(), Default::default());
         let error = single_request(Route::find("/v3/kv/put").unwrap(), reader).await.unwrap_err();
         assert_eq!(error.text, "the request body did not arrive within 60s");
     }

@@ -24,7 +24,7 @@ use super::rpc::Rpc;
 use crate::pb::status::Code;
 use crate::server::error::Refused;
 use crate::server::grpc::transport::connection::Io;
-use crate::server::grpc::{Body, Served};
+use crate::server::grpc::{ResponseBody, Served};
 use crate::server::net::context::Local;
 
 /// Requests are small, and tungstenite's default would cost 128 KiB per idle watch.
@@ -52,9 +52,9 @@ impl Session {
         grpc: &Rc<Served<Local>>,
         peer: Option<SocketAddr>,
         mut request: Request<B>,
-    ) -> Result<(Self, Response<Body>), Refused> {
+    ) -> Result<(Self, Response<ResponseBody>), Refused> {
         let route = Route::find(request.uri().path()).ok_or(NOT_FOUND)?;
-        let mut response = create_response_with_body(&request, || Body::plain(""))
+        let mut response = create_response_with_body(&request, || ResponseBody::plain(""))
             .map_err(|error| Refused::with(Code::InvalidArgument, error.to_string()))?;
         if let Some(token) = subprotocol_token(request.headers()) {
             request.headers_mut().insert(AUTHORIZATION, token);

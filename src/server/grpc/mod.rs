@@ -1,8 +1,9 @@
 //! A gRPC server built directly on hyper.
 //!
-//! Register each method in a [`Table`] with [`Table::unary`], [`Table::server_stream`] or
-//! [`Table::bidi`], then pass accepted streams to [`connection`]. Handlers share an `Rc<S>` and
-//! never move between threads. [`Admit`] runs before every handler.
+//! Register each method in a [`MethodTable`] with [`MethodTable::unary`],
+//! [`MethodTable::server_stream`] or [`MethodTable::bidi`], then pass accepted streams to
+//! [`connection`]. Handlers share an `Rc<S>` and never move between threads. [`Admit`] runs before
+//! every handler.
 //!
 //! Status codes and messages match grpc-go 1.82, which etcd 3.7 uses.
 //!
@@ -18,15 +19,15 @@
 pub(crate) mod services;
 pub(crate) mod transport;
 
-pub use transport::body::Body;
-pub use transport::call::Call;
-pub use transport::connection::{Limits, Served, Stop, connection};
+pub use transport::body::ResponseBody;
+pub use transport::call::ServerCall;
+pub use transport::connection::{Served, TransportLimits, TransportStop, connection};
 pub use transport::frame::Encoded;
-pub(crate) use transport::frame::Reply;
+pub(crate) use transport::frame::HandlerReply;
 pub use transport::hooks::Admit;
-pub(crate) use transport::hooks::Ended;
-pub(crate) use transport::reply_queue::{Gap, ReplyFrame, ReplyQueue};
-pub use transport::router::Table;
+pub(crate) use transport::hooks::CallOutcome;
+pub(crate) use transport::reply_queue::{ReplyFrame, ReplyQueue, StreamedPart};
+pub use transport::router::MethodTable;
 pub(crate) use transport::stream::StreamClosed;
 pub use transport::stream::{Incoming, Outgoing};
 pub use transport::wait::PingAcks;

@@ -7,13 +7,13 @@ use std::time::{Duration, Instant};
 
 use crate::format::mvcc::OutOfRange;
 use crate::pb::etcdserverpb::CompactionRequest;
-use crate::server::node::Node;
+use crate::server::node::ServerNode;
 use crate::server::write::propose::{Unanswered, WriteRequest};
-use crate::store::Refusal;
+use crate::store::ApplyRefusal;
 
 /// `--auto-compaction-mode` and `--auto-compaction-retention`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Retention {
+pub(crate) enum CompactionRetention {
     /// Keeps the history of this period.
     Time(Duration),
     /// Keeps this many revisions.
@@ -31,7 +31,7 @@ const SAMPLES: u32 = 10;
 /// Decides when to compact and at which revision, on etcd's schedule.
 #[derive(Debug)]
 pub(crate) struct Compactor {
-    retention: Retention,
+    retention: CompactionRetention,
     /// The sampled revisions, oldest first.
     samples: VecDeque<i64>,
     next_sample: Instant,
@@ -41,38 +41,38 @@ pub(crate) struct Compactor {
 }
 
 impl Compactor {
-    pub(crate) fn new(retention: Retention, now: Instant) -> Self {
+    pub(crate) fn new(retention: CompactionRetention, now: Instant) -> Self {
         let next_compaction = now + Self::first_delay(retention);
         Self { retention, samples: VecDeque::new(), next_sample: now, next_compaction, last: 0 }
     }
 
-    fn first_delay(retention: Retention) -> Duration {
+    fn first_delay(retention: CompactionRetention) -> Duration {
         match retention {
-            Retention::Time(kept) => kept,
-            Retention::Revisions(_) => REVISION_MODE_INTERVAL,
+            CompactionRetention::Time(kept) => kept,
+            CompactionRetention::Revisions(_) => REVISION_MODE_INTERVAL,
         }
     }
 
     /// Returns the delay between samples, which is also the delay before a retry.
     fn interval(&self) -> Duration {
         match self.retention {
-            Retention::Time(kept) => kept.min(HOUR) / SAMPLES,
-            Retention::Revisions(_) => REVISION_MODE_INTERVAL,
+            CompactionRetention::Time(kept) => kept.min(HOUR) / SAMPLES,
+            CompactionRetention::Revisions(_) => REVISION_MODE_INTERVAL,
         }
     }
 
     /// Returns when to call [`Compactor::tick`] next.
     pub(crate) fn next(&self) -> Instant {
         match self.retention {
-            Retention::Time(_) => self.next_sample,
-            Retention::Revisions(_) => self.next_compaction,
+            CompactionRetention::Time(_) => self.next_sample,
+            CompactionRetention::Revisions(_) => self.next_compaction,
         }
     }
 
     /// Samples the current `revision`. Returns the revision to compact at, if a compaction is due.
     pub(crate) fn tick(&mut self, now: Instant, revision: i64) -> Option<i64> {
         match self.retention {
-            Retention::Time(kept) => {
+            CompactionRetention::Time(kept) => {
                 if now < self.next_sample {
                     return None;
                 }
@@ -88,7 +88,7 @@ impl Compactor {
                 }
                 oldest.filter(|oldest| now >= self.next_compaction && *oldest != self.last)
             }
-            Retention::Revisions(kept) => {
+            CompactionRetention::Revisions(kept) => {
                 if now < self.next_compaction {
                     return None;
                 }
@@ -104,7 +104,7 @@ impl Compactor {
         if compacted {
             self.last = at;
         }
-        if let Retention::Time(kept) = self.retention {
+        if let CompactionRetention::Time(kept) = self.retention {
             let wait = if compacted { kept.min(HOUR) } else { self.interval() };
             self.next_compaction = now + wait;
             // etcd also restarts its sampling timer after a compaction.
@@ -114,14 +114,14 @@ impl Compactor {
 
     fn mode(&self) -> &'static str {
         match self.retention {
-            Retention::Time(_) => "periodic",
-            Retention::Revisions(_) => "revision",
+            CompactionRetention::Time(_) => "periodic",
+            CompactionRetention::Revisions(_) => "revision",
         }
     }
 }
 
 /// Runs automatic compaction until the task is dropped.
-pub(crate) async fn compact(node: Node, retention: Retention) {
+pub(crate) async fn compact(node: ServerNode, retention: CompactionRetention) {
     let mut compactor = Compactor::new(retention, Instant::now());
     loop {
         tokio::time::sleep_until(compactor.next().into()).await;
@@ -136,7 +136,7 @@ pub(crate) async fn compact(node: Node, retention: Retention) {
         tracing::info!(revision = at, mode, "starting auto {mode} compaction");
         let request = CompactionRequest { revision: at, physical: false };
         let outcome = match node.propose(WriteRequest::Compact(request)).await {
-            Err(Unanswered::Refused(Refusal::OutOfRange(OutOfRange::Compacted))) => Ok(()),
+            Err(Unanswered::Refused(ApplyRefusal::OutOfRange(OutOfRange::Compacted))) => Ok(()),
             other => other.map(drop),
         };
         compactor.done(Instant::now(), at, outcome.is_ok());
@@ -155,7 +155,7 @@ mod tests {
     use super::*;
 
     /// Simulates one write per second. Returns the time and revision of each compaction.
-    fn run(retention: Retention, seconds: u64, step: u64) -> Vec<(u64, i64)> {
+    fn run(retention: CompactionRetention, seconds: u64, step: u64) -> Vec<(u64, i64)> {
         let start = Instant::now();
         let mut compactor = Compactor::new(retention, start);
         let mut done = Vec::new();
@@ -176,19 +176,19 @@ mod tests {
     /// As in etcd 3.7, compactions after the first keep a tenth more than the retention period.
     #[test]
     fn short_retention_follows_etcds_schedule() {
-        let found = run(Retention::Time(Duration::from_secs(60)), 3600, 1);
+        let found = run(CompactionRetention::Time(Duration::from_secs(60)), 3600, 1);
         assert_eq!(found[..3], [(60, 1), (120, 55), (180, 115)]);
     }
 
     #[test]
     fn long_retention_compacts_hourly() {
-        let found = run(Retention::Time(10 * HOUR), 13 * 3600, 10);
+        let found = run(CompactionRetention::Time(10 * HOUR), 13 * 3600, 10);
         assert_eq!(found, [(36_000, 1), (39_600, 3241), (43_200, 6841), (46_800, 10_441)]);
     }
 
     #[test]
     fn revision_mode_keeps_the_newest_revisions() {
-        let found = run(Retention::Revisions(500), 1200, 1);
+        let found = run(CompactionRetention::Revisions(500), 1200, 1);
         // The revision is 301 after 300 seconds, and 601 after 600.
         assert_eq!(found, [(600, 101), (900, 401), (1200, 701)]);
     }
@@ -196,14 +196,15 @@ mod tests {
     #[test]
     fn maximum_retention_does_not_overflow() {
         let longest = Duration::from_nanos(i64::MAX.unsigned_abs());
-        assert_eq!(run(Retention::Time(longest), 7200, 60), []);
+        assert_eq!(run(CompactionRetention::Time(longest), 7200, 60), []);
     }
 
     #[test]
     fn failed_compaction_is_retried_after_one_interval() {
         let start = Instant::now();
         let at = |seconds| start + Duration::from_secs(seconds);
-        let mut compactor = Compactor::new(Retention::Time(Duration::from_secs(60)), start);
+        let mut compactor =
+            Compactor::new(CompactionRetention::Time(Duration::from_secs(60)), start);
         for second in (0..60).step_by(6) {
             assert_eq!(compactor.tick(at(second), 5), None);
         }

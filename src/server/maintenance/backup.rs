@@ -20,7 +20,7 @@ use crate::pb::etcdserverpb::SnapshotResponse;
 use crate::pb::status::Code;
 use crate::server::error::Refused;
 use crate::server::grpc::Outgoing;
-use crate::store::View;
+use crate::store::StoreView;
 
 /// The size of the data in one message.
 const CHUNK_BYTES: usize = 32 << 10;
@@ -32,7 +32,7 @@ const STALL_TIMEOUT: Duration = Duration::from_secs(600);
 
 struct SnapshotReader {
     /// Keeps the commit's pages from being reused.
-    view: Arc<View>,
+    view: Arc<StoreView>,
     meta_pages: Vec<u8>,
     length: u64,
     read: u64,
@@ -40,7 +40,7 @@ struct SnapshotReader {
 }
 
 impl SnapshotReader {
-    fn new(view: Arc<View>) -> Self {
+    fn new(view: Arc<StoreView>) -> Self {
         let base = view.base();
         let meta_pages = base.meta_pages().concat();
         let length = base.meta().hwm.0.saturating_mul(u64::from(base.meta().page_size));
@@ -71,7 +71,7 @@ impl SnapshotReader {
 
 /// Streams the database of `view`, followed by its checksum.
 pub(crate) async fn send(
-    view: Arc<View>,
+    view: Arc<StoreView>,
     version: String,
     out: Outgoing<SnapshotResponse>,
 ) -> Result<(), Refused> {

@@ -10,7 +10,7 @@ use std::sync::Arc;
 use tokio::sync::watch;
 
 use super::workers::Workers;
-use crate::store::View;
+use crate::store::StoreView;
 
 /// The number of hashes to keep. The value is etcd's.
 const MAX_HASHES: usize = 10;
@@ -34,13 +34,13 @@ struct HashState {
 
 /// The hashes of a server's most recent compactions.
 #[derive(Debug, Default)]
-pub(crate) struct Hashes(watch::Sender<HashState>);
+pub(crate) struct CompactionHashes(watch::Sender<HashState>);
 
-impl Hashes {
+impl CompactionHashes {
     /// Starts hashing a compaction. `view` must show the compaction and still contain its rows.
     ///
     /// The compaction is skipped if another is still being hashed, which bounds the work.
-    pub(crate) fn start(self: &Arc<Self>, before: i64, view: Arc<View>, workers: &Workers) {
+    pub(crate) fn start(self: &Arc<Self>, before: i64, view: Arc<StoreView>, workers: &Workers) {
         let revision = view.compacted();
         let idle = self.0.send_if_modified(|state| {
             let idle = state.running.is_empty();

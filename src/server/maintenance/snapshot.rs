@@ -14,13 +14,13 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use crate::base::disk::{self, Storage};
-use crate::format::snap::{self, Membership, SnapName};
+use crate::format::snap::{self, SnapName, V2Membership};
 use crate::format::wal::SnapshotRecord;
 use crate::pb::raftpb::ConfState;
 use crate::pb::write::Release;
 
 use crate::server::bootstrap::error::Error;
-use crate::server::cluster::members::Cluster;
+use crate::server::cluster::members::AppliedCluster;
 use crate::server::paths::Paths;
 
 /// Schedules and writes the disk snapshots of a data directory.
@@ -41,9 +41,9 @@ pub struct Snapshots {
 
 /// A snapshot that can be written once the database has committed its index.
 #[derive(Debug, Clone)]
-pub(crate) struct Pending {
+pub(crate) struct PendingSnapshot {
     name: SnapName,
-    cluster: Cluster,
+    cluster: AppliedCluster,
     conf_state: ConfState,
 }
 
@@ -89,21 +89,25 @@ impl Snapshots {
     }
 
     /// Captures the cluster at an index and term, and restarts the entry count from there.
-    pub(crate) fn begin(&mut self, (index, term): (u64, u64), cluster: &Cluster) -> Pending {
+    pub(crate) fn begin(
+        &mut self,
+        (index, term): (u64, u64),
+        cluster: &AppliedCluster,
+    ) -> PendingSnapshot {
         self.last = index;
         self.forced = false;
         let name = SnapName { term, index };
-        Pending { name, cluster: cluster.clone(), conf_state: cluster.conf_state() }
+        PendingSnapshot { name, cluster: cluster.clone(), conf_state: cluster.conf_state() }
     }
 
     /// Writes the `.snap` file durably.
     pub(crate) fn write(
         &mut self,
         storage: &dyn Storage,
-        pending: &Pending,
+        pending: &PendingSnapshot,
     ) -> Result<Written, Error> {
         let begun = Instant::now();
-        let Pending { name, cluster, conf_state } = pending;
+        let PendingSnapshot { name, cluster, conf_state } = pending;
         let members: Vec<snap::Member> = cluster
             .members()
             .map(|member| {
@@ -115,7 +119,7 @@ impl Snapshots {
         let removed: Vec<u64> = cluster.removed().collect();
         let version = cluster.version().map(ToString::to_string);
         let membership =
-            Membership { members: &members, removed: &removed, version: version.as_deref() };
+            V2Membership { members: &members, removed: &removed, version: version.as_deref() };
         let json = match &self.v2_store {
             Some(json) => snap::update_membership(&self.paths.snap, json, &membership)
                 .map_err(snap::Error::from)?,

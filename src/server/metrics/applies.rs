@@ -57,9 +57,9 @@ fn operation_index(request: &WriteRequest) -> Option<usize> {
 
 /// The `[failed, succeeded]` entry counts of a batch, indexed like `OPERATIONS`.
 #[derive(Debug, Default)]
-pub struct Tally([[u32; 2]; OPERATIONS.len()]);
+pub struct ApplyTally([[u32; 2]; OPERATIONS.len()]);
 
-impl Tally {
+impl ApplyTally {
     pub(in super::super) fn count(&mut self, request: &WriteRequest, succeeded: bool) {
         if let Some(index) = operation_index(request) {
             self.0[index][usize::from(succeeded)] += 1;
@@ -96,7 +96,7 @@ impl Default for Applies {
 }
 
 impl Applies {
-    pub(in super::super) fn record(&self, took: Duration, tally: &Tally, slow: bool) {
+    pub(in super::super) fn record(&self, took: Duration, tally: &ApplyTally, slow: bool) {
         for (durations, counts) in self.took.iter().flatten().zip(tally.0.iter().flatten()) {
             if *counts > 0 {
                 durations.record_many(took, (*counts).into());
@@ -114,7 +114,7 @@ mod tests {
     #[test]
     fn each_entry_is_charged_its_batch_duration() {
         let applies = Applies::default();
-        let mut tally = Tally::default();
+        let mut tally = ApplyTally::default();
         let put = WriteRequest::Put(PutRequest::default());
         tally.count(&put, true);
         tally.count(&put, true);

@@ -4,7 +4,7 @@ use std::sync::OnceLock;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
-use super::super::grpc::Ended;
+use super::super::grpc::CallOutcome;
 use super::Count;
 use crate::pb::status::Code;
 use crate::store::Durations;
@@ -115,7 +115,7 @@ const MAX_VERSIONS: usize = 32;
 
 /// The RPC counters of one runtime. Only that runtime writes them.
 #[derive(Debug)]
-pub(crate) struct Calls {
+pub(crate) struct CallCounters {
     methods: Vec<Method>,
     received: Count,
     sent: Count,
@@ -131,7 +131,7 @@ pub(crate) struct Calls {
 /// The watch metrics of a runtime: streams, watchers, slow watchers, total events, queued events.
 pub(super) type WatchCounts = [u64; 5];
 
-impl Calls {
+impl CallCounters {
     /// `timed` enables the latency histogram of every method.
     pub(super) fn new(timed: bool) -> Self {
         Self {
@@ -181,7 +181,7 @@ impl Calls {
         &self.unknown
     }
 
-    pub(in super::super) fn ended(&self, call: &Ended) {
+    pub(in super::super) fn ended(&self, call: &CallOutcome) {
         let traffic = call.traffic;
         self.received.add(traffic.received.1);
         self.sent.add(traffic.sent.1);
@@ -221,7 +221,7 @@ pub(super) struct Totals {
 }
 
 impl Totals {
-    pub(super) fn of<'c>(all: impl IntoIterator<Item = &'c Calls>) -> Self {
+    pub(super) fn of<'c>(all: impl IntoIterator<Item = &'c CallCounters>) -> Self {
         let mut sums = Self {
             methods: vec![Default::default(); METHODS.len()],
             took: None,
@@ -285,9 +285,9 @@ mod tests {
 
     #[test]
     fn calls_are_summed_over_runtimes() {
-        let (one, other) = (Calls::new(true), Calls::new(true));
+        let (one, other) = (CallCounters::new(true), CallCounters::new(true));
         let range = "/etcdserverpb.KV/Range";
-        let ended = |code, sent, milliseconds| Ended {
+        let ended = |code, sent, milliseconds| CallOutcome {
             method: range,
             streams: false,
             code,
@@ -308,7 +308,7 @@ mod tests {
         let (buckets, nanoseconds) = sums.took.as_ref().unwrap()[0];
         assert_eq!(buckets, [1, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 1]);
         assert_eq!(nanoseconds, 60_005_000_000);
-        assert!(Totals::of([&Calls::new(false)]).took.is_none());
+        assert!(Totals::of([&CallCounters::new(false)]).took.is_none());
         let [refused, succeeded] = &sums.requests[0];
         assert_eq!(refused.total(), Duration::from_secs(60));
         assert_eq!((succeeded.total(), succeeded.cumulative()[2].1), (Duration::from_millis(5), 0));
@@ -318,7 +318,7 @@ mod tests {
 
     #[test]
     fn tracked_client_versions_are_bounded() {
-        let calls = Calls::new(false);
+        let calls = CallCounters::new(false);
         for number in 0..100 {
             calls.started("", true, Some(&number.to_string()));
         }

@@ -4,7 +4,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
-use super::{Applies, Calls};
+use super::{Applies, CallCounters};
 use crate::pb::etcdserverpb::request_op::Request;
 use crate::pb::etcdserverpb::response_op::Response;
 use crate::pb::etcdserverpb::{DeleteRangeRequest, PutRequest, RequestOp, TxnRequest, TxnResponse};
@@ -28,7 +28,7 @@ impl Count {
 }
 
 #[derive(Debug)]
-pub(in crate::server) struct Counters {
+pub(in crate::server) struct ServerCounters {
     /// The WAL metrics, which the persist thread writes.
     pub(in crate::server) log_writes: Durations,
     pub(in crate::server) log_syncs: Durations,
@@ -54,10 +54,10 @@ pub(in crate::server) struct Counters {
     pub(in crate::server) failed: AtomicU64,
     /// The number of `[healthy, unhealthy]` responses to `/health`.
     pub(in crate::server) health: [AtomicU64; 2],
-    pub(super) runtimes: Mutex<Vec<Arc<Calls>>>,
+    pub(super) runtimes: Mutex<Vec<Arc<CallCounters>>>,
 }
 
-impl Default for Counters {
+impl Default for ServerCounters {
     fn default() -> Self {
         let milliseconds = Duration::from_millis;
         Self {
@@ -83,15 +83,15 @@ impl Default for Counters {
     }
 }
 
-impl Counters {
+impl ServerCounters {
     /// Creates the RPC counters of a new runtime. `timed` enables its latency histograms.
-    pub(in crate::server) fn join(&self, timed: bool) -> Arc<Calls> {
-        let calls = Arc::new(Calls::new(timed));
+    pub(in crate::server) fn join(&self, timed: bool) -> Arc<CallCounters> {
+        let calls = Arc::new(CallCounters::new(timed));
         self.lock().push(Arc::clone(&calls));
         calls
     }
 
-    pub(super) fn lock(&self) -> std::sync::MutexGuard<'_, Vec<Arc<Calls>>> {
+    pub(super) fn lock(&self) -> std::sync::MutexGuard<'_, Vec<Arc<CallCounters>>> {
         lock(&self.runtimes)
     }
 }

@@ -6,7 +6,7 @@
 use std::sync::atomic::Ordering;
 use std::time::Duration;
 
-use super::super::node::Node;
+use super::super::node::ServerNode;
 use super::calls::{BOUNDS, CODES, Kind, METHODS, Totals};
 use super::process::Process;
 use super::text::{SECOND, Text};
@@ -44,7 +44,7 @@ fn code_label(code: usize) -> &'static str {
     LABELS[code]
 }
 
-pub(in super::super) fn render(node: &Node) -> String {
+pub(in super::super) fn render(node: &ServerNode) -> String {
     let mut text = Text(String::with_capacity(128 << 10));
     let calls = node.counters().lock().clone();
     let sums = Totals::of(calls.iter().map(|calls| &**calls));
@@ -56,7 +56,7 @@ pub(in super::super) fn render(node: &Node) -> String {
     text.0
 }
 
-fn cluster(text: &mut Text, node: &Node, sums: &Totals) {
+fn cluster(text: &mut Text, node: &ServerNode, sums: &Totals) {
     let status = node.status();
     let ids = node.ids();
     let counters = node.counters();
@@ -185,7 +185,7 @@ fn cluster(text: &mut Text, node: &Node, sums: &Totals) {
     }
 }
 
-fn keys(text: &mut Text, node: &Node, sums: &Totals) {
+fn keys(text: &mut Text, node: &ServerNode, sums: &Totals) {
     let view = node.view();
     let operations = &node.counters().operations;
     let called =
@@ -260,7 +260,7 @@ fn keys(text: &mut Text, node: &Node, sums: &Totals) {
     text.gauge("etcd_debugging_auth_revision", help, node.auth_revision());
 }
 
-fn disk(text: &mut Text, node: &Node) {
+fn disk(text: &mut Text, node: &ServerNode) {
     let status = node.status();
     let counters = node.counters();
     text.gauge(
@@ -432,7 +432,7 @@ fn process(text: &mut Text) {
 }
 
 /// Renders `/debug/vars`, with the variables that apply to this server.
-pub(in super::super) fn variables(node: &Node) -> String {
+pub(in super::super) fn variables(node: &ServerNode) -> String {
     let status = node.status();
     let ids = node.ids();
     let limit = rustix::process::getrlimit(rustix::process::Resource::Nofile).current;

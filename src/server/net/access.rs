@@ -5,13 +5,13 @@ use std::net::Ipv4Addr;
 use hyper::header::{self, HOST, HeaderValue, ORIGIN};
 use hyper::{HeaderMap, Request, Response, StatusCode};
 
-use super::context::Rules;
+use super::context::LocalRules;
 use super::http::error;
 use crate::base::text::host::split_host_port;
 use crate::pb::status::Code;
 use crate::server::error::Refused;
-use crate::server::grpc::Body;
-use crate::server::grpc::transport::call::Peer;
+use crate::server::grpc::ResponseBody;
+use crate::server::grpc::transport::call::ClientPeer;
 
 /// Returns the `Access-Control-Allow-Origin` value for a request, if its origin is allowed.
 pub(super) fn allowed_origin(origins: &[String], headers: &HeaderMap) -> Option<HeaderValue> {
@@ -31,8 +31,8 @@ pub(super) fn allowed_origin(origins: &[String], headers: &HeaderMap) -> Option<
 ///
 /// Clients other than browsers send no origin, or the server's own address.
 pub(super) fn check_origin<B>(
-    rules: &Rules,
-    peer: &Peer,
+    rules: &LocalRules,
+    peer: &ClientPeer,
     request: &Request<B>,
 ) -> Result<(), Refused> {
     let headers = request.headers();
@@ -57,7 +57,7 @@ pub(super) fn check_origin<B>(
 ///
 /// TLS and `--host-whitelist` rule that out. No page controls an IP address, a name without a
 /// domain, or one below `localhost`.
-fn may_be_rebound(host: &str, rules: &Rules, peer: &Peer) -> bool {
+fn may_be_rebound(host: &str, rules: &LocalRules, peer: &ClientPeer) -> bool {
     let is_local = peer.address.is_some_and(|address| address.ip().to_canonical().is_loopback());
     let name = split_host_port(host).map_or(host, |(name, _port)| name);
     let is_fixed = name.rsplit_once('.').is_none_or(|(_, domain)| domain == "localhost")
@@ -85,7 +85,7 @@ pub(super) fn host_allowed(hosts: &[String], headers: &HeaderMap) -> bool {
 }
 
 /// Returns the response for a host that is not on the whitelist.
-pub(super) fn misdirected(headers: &HeaderMap) -> Response<Body> {
+pub(super) fn misdirected(headers: &HeaderMap) -> Response<ResponseBody> {
     let host = headers.get(HOST).map(HeaderValue::as_bytes).unwrap_or_default();
     let host = String::from_utf8_lossy(host).into_owned();
     let text = format!(

@@ -11,9 +11,9 @@ use tokio::sync::Semaphore;
 use crate::pb::status::Code;
 use crate::server::auth::rules;
 use crate::server::error::{Refused, texts};
-use crate::server::grpc::{Admit, Call, Ended};
-use crate::server::metrics::Calls;
-use crate::server::node::Node;
+use crate::server::grpc::{Admit, CallOutcome, ServerCall};
+use crate::server::metrics::CallCounters;
+use crate::server::node::ServerNode;
 use crate::server::read::prefetch::Prefetcher;
 use crate::server::request_log::stats;
 use crate::server::state::Interest;
@@ -21,7 +21,7 @@ use crate::server::watch::driver::{NOTIFY_INTERVAL, WatchDriver};
 
 /// The settings for handling requests.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Rules {
+pub struct LocalRules {
     /// `--max-txn-ops`.
     pub max_txn_ops: usize,
     /// `--max-request-bytes`, which is also the target size of a RangeStream chunk.
@@ -32,7 +32,7 @@ pub struct Rules {
     pub rejects_other_origins: bool,
     /// The hosts in `--host-whitelist`. An empty list or `*` allows all.
     pub hosts: Vec<String>,
-    /// The minimum lease TTL in seconds. Must equal [`crate::server::Options::least_ttl`].
+    /// The minimum lease TTL in seconds. Must equal [`crate::server::ServerOptions::least_ttl`].
     pub least_ttl: i64,
     /// `--watch-progress-notify-interval`.
     pub notify_interval: Duration,
@@ -44,7 +44,7 @@ pub struct Rules {
     pub election_timeout: Duration,
 }
 
-impl Default for Rules {
+impl Default for LocalRules {
     /// Returns etcd's defaults.
     fn default() -> Self {
         Self {
@@ -65,13 +65,13 @@ impl Default for Rules {
 /// The state that the handlers of one runtime share.
 #[derive(Debug)]
 pub(crate) struct Local {
-    pub node: Node,
-    pub rules: Rc<Rules>,
+    pub node: ServerNode,
+    pub rules: Rc<LocalRules>,
     pub watching: WatchDriver,
     pub ahead: Rc<Prefetcher>,
     /// Allows one scan of the whole database at a time.
     pub heavy: Arc<Semaphore>,
-    pub(crate) calls: Arc<Calls>,
+    pub(crate) calls: Arc<CallCounters>,
     /// Becomes true after three election timeouts without a leader.
     pub leaderless: tokio::sync::watch::Receiver<bool>,
 }
@@ -79,8 +79,8 @@ pub(crate) struct Local {
 impl Local {
     /// Creates the state of a runtime. `interest` must belong to that runtime's inbox.
     pub(crate) fn new(
-        node: Node,
-        rules: Rules,
+        node: ServerNode,
+        rules: LocalRules,
         interest: Interest,
         leaderless: tokio::sync::watch::Receiver<bool>,
     ) -> Self {
@@ -97,7 +97,7 @@ impl Local {
     /// after three election timeouts without one.
     pub(crate) async fn unless_leaderless(
         &self,
-        call: &Call,
+        call: &ServerCall,
         work: impl Future<Output = Result<(), Refused>>,
     ) -> Result<(), Refused> {
         if !requires_leader(call) {
@@ -112,13 +112,13 @@ impl Local {
     }
 }
 
-fn requires_leader(call: &Call) -> bool {
+fn requires_leader(call: &ServerCall) -> bool {
     static HAS_LEADER: HeaderName = HeaderName::from_static("hasleader");
     call.metadata(&HAS_LEADER) == Some(b"true")
 }
 
 impl Admit for Local {
-    fn admit(&self, call: &Call) -> Result<(), Refused> {
+    fn admit(&self, call: &ServerCall) -> Result<(), Refused> {
         static VERSION: HeaderName = HeaderName::from_static("client-api-version");
         let version = call.metadata(&VERSION).map(std::str::from_utf8);
         self.calls.started(call.method, call.streams, version.and_then(Result::ok));
@@ -133,11 +133,11 @@ impl Admit for Local {
 
     fn answered(&self, _: &'static str, _: Code) {}
 
-    fn ended(&self, call: &Ended) {
+    fn ended(&self, call: &CallOutcome) {
         self.calls.ended(call);
     }
 
-    fn unary_ended(&self, call: &Ended, request: Option<&Bytes>, reply: Option<&[u8]>) {
+    fn unary_ended(&self, call: &CallOutcome, request: Option<&Bytes>, reply: Option<&[u8]>) {
         stats::log(call, call.took > self.rules.warn_from, request, reply);
     }
 }

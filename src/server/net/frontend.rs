@@ -17,11 +17,11 @@ use crate::pb::status::Code;
 use crate::server::controls::{self, Controls, OpenConnection};
 use crate::server::error::Refused;
 use crate::server::gateway::{self, websocket};
-use crate::server::grpc::transport::call::Peer;
+use crate::server::grpc::transport::call::ClientPeer;
 use crate::server::grpc::transport::connection::{ConnectionError, serve_connection};
 use crate::server::grpc::transport::observer::Rejected;
-use crate::server::grpc::transport::router::Answer;
-use crate::server::grpc::{Body, Served};
+use crate::server::grpc::transport::router::AnswerFuture;
+use crate::server::grpc::{ResponseBody, Served};
 use crate::server::net::listener_kind::ListenerKind;
 
 /// How long the server discards input after its last HTTP/1 response.
@@ -46,7 +46,7 @@ pub(super) struct Frontend {
 
 struct Connection {
     frontend: Frontend,
-    peer: Peer,
+    peer: ClientPeer,
     /// Set by a WebSocket handshake, which is the last HTTP request on its connection.
     upgrade: Cell<Option<Box<websocket::Session>>>,
 }
@@ -75,7 +75,7 @@ impl Frontend {
             () = served.stop.begun() => return Ok(()),
         };
         let connection = Rc::new(Connection { frontend: self, peer, upgrade: Cell::new(None) });
-        let http = |request| Box::pin(Rc::clone(&connection).respond(request)) as Answer;
+        let http = |request| Box::pin(Rc::clone(&connection).respond(request)) as AnswerFuture;
         let finished = serve_connection(&served, stream, &connection.peer, &http).await?;
         let Some(mut stream) = finished else { return Ok(()) };
         if let Some(session) = connection.upgrade.take() {
@@ -94,7 +94,7 @@ impl Frontend {
 }
 
 impl Connection {
-    async fn respond(self: Rc<Self>, request: Request<Incoming>) -> Response<Body> {
+    async fn respond(self: Rc<Self>, request: Request<Incoming>) -> Response<ResponseBody> {
         let Frontend { kind, served, .. } = &self.frontend;
         // hyper omits the body of a HEAD response only on HTTP/1.
         let omit_body = request.method() == Method::HEAD && request.version() == Version::HTTP_2;
@@ -104,11 +104,11 @@ impl Connection {
                 served.table.plain(&served.state, request).await
             }
         };
-        if omit_body { response.map(|_| Body::plain("")) } else { response }
+        if omit_body { response.map(|_| ResponseBody::plain("")) } else { response }
     }
 
     /// Applies the host whitelist and CORS.
-    async fn check_and_route(&self, request: Request<Incoming>) -> Response<Body> {
+    async fn check_and_route(&self, request: Request<Incoming>) -> Response<ResponseBody> {
         let rules = &self.frontend.served.state.rules;
         // With TLS, the client verifies the server's certificate, which prevents DNS rebinding.
         if !self.peer.tls && !access::host_allowed(&rules.hosts, request.headers()) {
@@ -138,10 +138,10 @@ impl Connection {
         response
     }
 
-    async fn route(&self, request: Request<Incoming>) -> Response<Body> {
+    async fn route(&self, request: Request<Incoming>) -> Response<ResponseBody> {
         let Frontend { served, gateway, .. } = &self.frontend;
         if request.method() == Method::OPTIONS {
-            return Response::new(Body::plain(""));
+            return Response::new(ResponseBody::plain(""));
         }
         let redirect = match request.uri().path() {
             "/v3" if gateway.is_some() => http::redirect(&request, "/v3/"),
@@ -170,7 +170,7 @@ impl Connection {
         &self,
         grpc: &Rc<Served<Local>>,
         request: Request<Incoming>,
-    ) -> Result<Response<Body>, Refused> {
+    ) -> Result<Response<ResponseBody>, Refused> {
         let uri = request.uri().clone();
         let reject = gateway::rejected(grpc, uri.path(), self.peer.address);
         if self.peer.common_name.as_deref().is_some_and(|name| !name.is_empty())

@@ -6,13 +6,13 @@ use super::context::Local;
 use super::http::{PLAIN, error, with_body};
 use crate::pb::etcdserverpb::{AlarmType, RangeRequest};
 use crate::server::error::Refused;
-use crate::server::grpc::Body;
+use crate::server::grpc::ResponseBody;
 use crate::server::read;
 
 /// The parameters of a query string: `a=1&b`.
-pub(crate) struct Query(Vec<(String, String)>);
+pub(crate) struct QueryString(Vec<(String, String)>);
 
-impl Query {
+impl QueryString {
     pub(crate) fn parse(query: &str) -> Self {
         Self(form_urlencoded::parse(query.as_bytes()).into_owned().collect())
     }
@@ -40,7 +40,7 @@ impl Query {
     }
 }
 
-pub(super) async fn health(local: &Local, query: &Query) -> Response<Body> {
+pub(super) async fn health(local: &Local, query: &QueryString) -> Response<ResponseBody> {
     let serializable = query.all("serializable").next() == Some("true");
     let reason = unhealthy(local, serializable, query).await;
     local.node.counters().health[usize::from(reason.is_some())]
@@ -55,7 +55,7 @@ pub(super) async fn health(local: &Local, query: &Query) -> Response<Body> {
 }
 
 /// Returns why the server is unhealthy. The checks run in etcd's order: alarms, leader, read.
-async fn unhealthy(local: &Local, serializable: bool, query: &Query) -> Option<String> {
+async fn unhealthy(local: &Local, serializable: bool, query: &QueryString) -> Option<String> {
     for alarm in local.node.cluster_state().alarms.iter() {
         let name = match AlarmType::try_from(alarm.alarm) {
             Ok(AlarmType::Nospace) => "NOSPACE",
@@ -121,13 +121,17 @@ impl Probe {
         Some(Self { checks: std::slice::from_ref(one), all: false })
     }
 
-    fn selected(&self, query: &Query) -> impl Iterator<Item = Check> {
+    fn selected(&self, query: &QueryString) -> impl Iterator<Item = Check> {
         let excluded =
             |check: &Check| self.all && query.all("exclude").any(|name| name == check.name());
         self.checks.iter().copied().filter(move |check| !excluded(check))
     }
 
-    pub(super) async fn answer(&self, local: &Local, query: &Query) -> Response<Body> {
+    pub(super) async fn answer(
+        &self,
+        local: &Local,
+        query: &QueryString,
+    ) -> Response<ResponseBody> {
         let mut lines = String::new();
         let mut failed = false;
         for check in self.selected(query) {
@@ -186,7 +190,7 @@ mod tests {
 
     #[test]
     fn query_parameters_are_decoded() {
-        let query = Query::parse("exclude=NOSPACE&exclude=a%20b+c&verbose&=x");
+        let query = QueryString::parse("exclude=NOSPACE&exclude=a%20b+c&verbose&=x");
         assert_eq!(query.all("exclude").collect::<Vec<_>>(), ["NOSPACE", "a b c"]);
         assert_eq!(query.all("verbose").collect::<Vec<_>>(), [""]);
         assert_eq!(query.all("none").count(), 0);
@@ -196,7 +200,7 @@ mod tests {
     fn probe_checks_match_etcd() {
         let names = |path, query| {
             let probe = Probe::for_path(path)?;
-            Some(probe.selected(&Query::parse(query)).map(Check::name).collect::<Vec<_>>())
+            Some(probe.selected(&QueryString::parse(query)).map(Check::name).collect::<Vec<_>>())
         };
         let serializable = "serializable_read";
         let linearizable = "linearizable_read";

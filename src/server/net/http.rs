@@ -10,9 +10,9 @@ use hyper::header::{ALLOW, CONTENT_TYPE, HeaderValue, LOCATION, X_CONTENT_TYPE_O
 use hyper::{Method, Request, Response, StatusCode, Version};
 
 use super::context::Local;
-use super::health::{Probe, Query, health};
+use super::health::{Probe, QueryString, health};
 use crate::server::cluster::version::VERSION;
-use crate::server::grpc::Body;
+use crate::server::grpc::ResponseBody;
 use crate::server::metrics;
 
 pub(super) const PLAIN: HeaderValue = HeaderValue::from_static("text/plain; charset=utf-8");
@@ -35,7 +35,7 @@ pub(crate) async fn discard_body(request: Request<Incoming>) {
 pub(crate) async fn answer_metrics_only(
     local: Rc<Local>,
     request: Request<Incoming>,
-) -> Response<Body> {
+) -> Response<ResponseBody> {
     let path = request.uri().path();
     if let Some(elsewhere) = redirect_unclean_path(&request) {
         return elsewhere;
@@ -45,25 +45,25 @@ pub(crate) async fn answer_metrics_only(
 }
 
 /// Handles an HTTP request on a gRPC-only listener.
-pub(crate) async fn answer_not_found(_: Rc<Local>, _: Request<Incoming>) -> Response<Body> {
+pub(crate) async fn answer_not_found(_: Rc<Local>, _: Request<Incoming>) -> Response<ResponseBody> {
     not_found()
 }
 
-fn not_found() -> Response<Body> {
+fn not_found() -> Response<ResponseBody> {
     error(StatusCode::NOT_FOUND, "404 page not found\n")
 }
 
 /// Redirects a path with empty, `.` or `..` segments, as Go's `ServeMux` does.
-pub(super) fn redirect_unclean_path<B>(request: &Request<B>) -> Option<Response<Body>> {
+pub(super) fn redirect_unclean_path<B>(request: &Request<B>) -> Option<Response<ResponseBody>> {
     redirect(request, &clean_path(request.uri().path())?)
 }
 
 /// Redirects to `path` and keeps the query string.
-pub(super) fn redirect<B>(request: &Request<B>, path: &str) -> Option<Response<Body>> {
+pub(super) fn redirect<B>(request: &Request<B>, path: &str) -> Option<Response<ResponseBody>> {
     let query = request.uri().query().map_or_else(String::new, |query| format!("?{query}"));
     // Like Go, escape the path again even if it already contains escapes.
     let location = format!("{}{query}", path.replace('%', "%25"));
-    let mut response = Response::new(Body::plain(""));
+    let mut response = Response::new(ResponseBody::plain(""));
     if [Method::GET, Method::HEAD].contains(request.method()) {
         let shown = location.replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;");
         let shown = shown.replace('"', "&#34;").replace('\'', "&#39;");
@@ -92,9 +92,9 @@ fn clean_path(path: &str) -> Option<String> {
 }
 
 /// Handles a request on a client listener.
-pub(crate) async fn answer(local: Rc<Local>, request: Request<Incoming>) -> Response<Body> {
+pub(crate) async fn answer(local: Rc<Local>, request: Request<Incoming>) -> Response<ResponseBody> {
     let path = request.uri().path();
-    let query = Query::parse(request.uri().query().unwrap_or_default());
+    let query = QueryString::parse(request.uri().query().unwrap_or_default());
     if path == "/metrics" {
         // etcd serves metrics for any HTTP method.
         let kind = HeaderValue::from_static(metrics::CONTENT_TYPE);
@@ -128,21 +128,21 @@ pub(crate) fn with_body(
     status: StatusCode,
     kind: HeaderValue,
     body: impl Into<bytes::Bytes>,
-) -> Response<Body> {
-    let mut response = Response::new(Body::plain(body));
+) -> Response<ResponseBody> {
+    let mut response = Response::new(ResponseBody::plain(body));
     *response.status_mut() = status;
     response.headers_mut().insert(CONTENT_TYPE, kind);
     response
 }
 
 /// Builds a plain-text response with the headers of Go's `http.Error`.
-pub(crate) fn error(status: StatusCode, text: impl Into<bytes::Bytes>) -> Response<Body> {
+pub(crate) fn error(status: StatusCode, text: impl Into<bytes::Bytes>) -> Response<ResponseBody> {
     let mut response = with_body(status, PLAIN, text);
     response.headers_mut().insert(X_CONTENT_TYPE_OPTIONS, HeaderValue::from_static("nosniff"));
     response
 }
 
-fn version(local: &Local) -> Response<Body> {
+fn version(local: &Local) -> Response<ResponseBody> {
     let status = local.node.status();
     let cluster = status.cluster_version.map_or("not_decided".to_owned(), |v| v.to_string());
     let storage = status.storage_version.map_or("unknown".to_owned(), |v| v.to_string());

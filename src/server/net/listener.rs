@@ -7,20 +7,20 @@ use std::time::{Duration, Instant};
 use tokio::sync::{Semaphore, mpsc, watch};
 use tokio::task::LocalSet;
 
-use super::context::Rules;
+use super::context::LocalRules;
 use super::listener_kind::ListenerKind;
 use super::runtime::{Balancer, Runtime};
-use super::socket::Socket;
+use super::socket::BoundSocket;
 use super::tls::Security;
 use crate::base::disk::{InheritOwner, OnDisk, Storage, Unsynced};
 use crate::base::os::parallel;
 use crate::server::bootstrap::error::Error;
 use crate::server::controls::Controls;
-use crate::server::grpc::Limits;
-use crate::server::maintenance::auto_compact::Retention;
-use crate::server::node::Node;
+use crate::server::grpc::TransportLimits;
+use crate::server::maintenance::auto_compact::CompactionRetention;
+use crate::server::node::ServerNode;
 use crate::server::request_log::RequestSink;
-use crate::server::write::threads::Running;
+use crate::server::write::threads::WriteThreads;
 
 /// How long open calls have to finish at shutdown. The value is etcd's.
 pub(crate) const GRACE: Duration = Duration::from_secs(7);
@@ -39,13 +39,13 @@ pub(crate) fn on_disk(syncs: bool, locks: bool) -> Arc<dyn Storage> {
 /// The sockets and request limits of a server. The default has etcd's limits and no socket.
 #[derive(Debug)]
 pub struct ServerBuilder {
-    pub sockets: Vec<(ListenerKind, Socket, Security)>,
+    pub sockets: Vec<(ListenerKind, BoundSocket, Security)>,
     /// The number of runtime threads. Zero means one.
     pub runtimes: usize,
-    pub limits: Limits,
-    pub rules: Rules,
+    pub limits: TransportLimits,
+    pub rules: LocalRules,
     /// The automatic compaction policy, if any.
-    pub(crate) retention: Option<Retention>,
+    pub(crate) retention: Option<CompactionRetention>,
     /// Whether to serve the JSON API.
     pub(crate) gateway: bool,
     /// Gets an entry for every call.
@@ -58,8 +58,8 @@ impl Default for ServerBuilder {
         Self {
             sockets: Vec::new(),
             runtimes: parallel::cores(usize::MAX),
-            limits: Limits::default(),
-            rules: Rules::default(),
+            limits: TransportLimits::default(),
+            rules: LocalRules::default(),
             retention: None,
             gateway: true,
             request_sink: None,
@@ -70,7 +70,7 @@ impl Default for ServerBuilder {
 
 impl ServerBuilder {
     /// Starts the runtime threads, which take the sockets. Fails if a thread cannot be created.
-    pub fn serve(&mut self, node: Node, running: Running) -> Result<Serving, Error> {
+    pub fn serve(&mut self, node: ServerNode, running: WriteThreads) -> Result<Serving, Error> {
         node.lessor().promote(Instant::now(), self.rules.election_timeout);
         let (stop, shutdown) = watch::channel(None);
         let (senders, queues): (Vec<_>, Vec<_>) =
@@ -110,14 +110,14 @@ impl ServerBuilder {
 /// A running server.
 #[derive(Debug)]
 pub struct Serving {
-    node: Node,
-    running: Running,
+    node: ServerNode,
+    running: WriteThreads,
     runtimes: Vec<JoinHandle<()>>,
     stop: watch::Sender<Option<Instant>>,
 }
 
 impl Serving {
-    pub fn node(&self) -> &Node {
+    pub fn node(&self) -> &ServerNode {
         &self.node
     }
 

@@ -6,33 +6,33 @@ use std::time::Duration;
 
 use rustix::net::sockopt;
 
-use super::socket::{Address, Socket, bind_tcp};
+use super::socket::{BoundSocket, ListenAddress, bind_tcp};
 
 /// A bound address. While it is open, clients wait in its backlog for the next server to accept.
 #[derive(Debug)]
 pub(super) struct Port {
-    address: Address,
+    address: ListenAddress,
     reuse_port: bool,
-    socket: Option<Socket>,
+    socket: Option<BoundSocket>,
     /// A socket that is bound but does not listen.
     placeholder: Option<TcpListener>,
 }
 
 impl Port {
-    pub(super) fn new(socket: Socket) -> io::Result<Self> {
+    pub(super) fn new(socket: BoundSocket) -> io::Result<Self> {
         let reuse_port = match &socket {
-            Socket::Tcp(listener) => sockopt::socket_reuseport(listener)?,
-            Socket::Unix(..) => false,
+            BoundSocket::Tcp(listener) => sockopt::socket_reuseport(listener)?,
+            BoundSocket::Unix(..) => false,
         };
         Ok(Self { address: socket.address()?, reuse_port, socket: Some(socket), placeholder: None })
     }
 
-    pub(super) fn address(&self) -> &Address {
+    pub(super) fn address(&self) -> &ListenAddress {
         &self.address
     }
 
     /// Returns a handle for a server to accept from. Binds the address again if it was closed.
-    pub(super) fn open(&mut self) -> io::Result<Socket> {
+    pub(super) fn open(&mut self) -> io::Result<BoundSocket> {
         self.placeholder = None;
         let socket = match self.socket.take() {
             Some(socket) => socket,
@@ -52,20 +52,20 @@ impl Port {
         if !cfg!(target_os = "linux") {
             return;
         }
-        if let (Address::Tcp(address), None) = (&self.address, &self.placeholder) {
+        if let (ListenAddress::Tcp(address), None) = (&self.address, &self.placeholder) {
             self.placeholder = bind_tcp(*address, self.reuse_port).ok();
         }
     }
 
     /// Retries briefly, because a forked child process holds the old socket until it calls exec.
-    fn bind(&self) -> io::Result<Socket> {
+    fn bind(&self) -> io::Result<BoundSocket> {
         for _ in 0..50 {
-            match Socket::bind(&self.address, self.reuse_port) {
+            match BoundSocket::bind(&self.address, self.reuse_port) {
                 Err(error) if error.kind() == io::ErrorKind::AddrInUse => {}
                 bound => return bound,
             }
             std::thread::sleep(Duration::from_millis(20));
         }
-        Socket::bind(&self.address, self.reuse_port)
+        BoundSocket::bind(&self.address, self.reuse_port)
     }
 }

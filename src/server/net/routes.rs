@@ -4,15 +4,15 @@ use super::context::Local;
 use super::http;
 use super::listener_kind::ListenerKind;
 use crate::server::concurrency;
-use crate::server::grpc::Table;
+use crate::server::grpc::MethodTable;
 use crate::server::grpc::services::{auth, cluster, health, kv, lease, maintenance, watch};
 
-pub(crate) fn table(kind: ListenerKind) -> Table<Local> {
+pub(crate) fn table(kind: ListenerKind) -> MethodTable<Local> {
     let table = match kind {
-        ListenerKind::Client => Table::new(http::answer),
-        ListenerKind::Grpc => Table::new(http::answer_not_found),
-        ListenerKind::Http => return Table::new(http::answer),
-        ListenerKind::Metrics => return Table::new(http::answer_metrics_only),
+        ListenerKind::Client => MethodTable::new(http::answer),
+        ListenerKind::Grpc => MethodTable::new(http::answer_not_found),
+        ListenerKind::Http => return MethodTable::new(http::answer),
+        ListenerKind::Metrics => return MethodTable::new(http::answer_metrics_only),
     };
     let table = watch::methods(lease::methods(kv::methods(table)));
     let table = auth::methods(health::methods(table));

@@ -15,18 +15,18 @@ use tokio::sync::{OwnedSemaphorePermit, Semaphore, mpsc, watch};
 use tokio::task::JoinSet;
 
 use super::background;
-use super::context::{Local, Rules};
+use super::context::{Local, LocalRules};
 use super::frontend::Frontend;
-use super::socket::{Socket, Stream};
+use super::socket::{BoundSocket, Stream};
 use super::tls::Security;
 use crate::server::controls::Controls;
 use crate::server::error::texts;
-use crate::server::grpc::{Limits, PingAcks, Served, Stop};
-use crate::server::maintenance::auto_compact::{self, Retention};
+use crate::server::grpc::{PingAcks, Served, TransportLimits, TransportStop};
+use crate::server::maintenance::auto_compact::{self, CompactionRetention};
 use crate::server::net::listener_kind::ListenerKind;
 use crate::server::net::routes::table;
-use crate::server::node::Node;
-use crate::server::request_log::{Recorder, RequestSink};
+use crate::server::node::ServerNode;
+use crate::server::request_log::{CallRecorder, RequestSink};
 use crate::server::state::Inbox;
 
 /// The pause after a failed `accept`, which usually means that no file descriptor is free.
@@ -56,7 +56,7 @@ impl Balancer {
         Self { queues, loads, permits: Arc::new(Semaphore::new(max_connections)) }
     }
 
-    async fn accept(self: Arc<Self>, kind: ListenerKind, socket: Socket, security: Security) {
+    async fn accept(self: Arc<Self>, kind: ListenerKind, socket: BoundSocket, security: Security) {
         let listener = match socket.into_listener() {
             Ok(listener) => listener,
             Err(error) => return tracing::error!(%error, "failed to start a listener"),
@@ -82,13 +82,13 @@ impl Balancer {
 }
 
 pub(super) struct Runtime {
-    pub(super) node: Node,
+    pub(super) node: ServerNode,
     pub(super) inbox: Inbox,
     pub(super) index: usize,
-    pub(super) sockets: Vec<(ListenerKind, Socket, Security)>,
-    pub(super) limits: Limits,
-    pub(super) rules: Rules,
-    pub(super) retention: Option<Retention>,
+    pub(super) sockets: Vec<(ListenerKind, BoundSocket, Security)>,
+    pub(super) limits: TransportLimits,
+    pub(super) rules: LocalRules,
+    pub(super) retention: Option<CompactionRetention>,
     pub(super) gateway: bool,
     pub(super) request_sink: Option<RequestSink>,
     pub(super) controls: Option<Arc<Controls>>,
@@ -122,7 +122,7 @@ impl Runtime {
             let sink = self.request_sink.clone();
             tasks.spawn_local(background::expire_leases(Rc::clone(&state), shutdown.clone(), sink));
         }
-        let stop = Stop::default();
+        let stop = TransportStop::default();
         let answers = PingAcks::default();
         if let Some(controls) = &self.controls {
             tasks.spawn_local(controls.attach(stop.clone()));
@@ -135,7 +135,7 @@ impl Runtime {
                 None => table(kind),
             };
             let table = match self.request_sink.clone() {
-                Some(sink) => table.with_log(Recorder { local: Rc::clone(&state), sink }),
+                Some(sink) => table.with_log(CallRecorder { local: Rc::clone(&state), sink }),
                 None => table,
             };
             let state = Rc::clone(&state);

@@ -1,7 +1,7 @@
 //! TCP and Unix listening sockets.
 //!
-//! Binding replaces a stale socket file left by a killed server. Dropping a [`Socket`] removes its
-//! file, unless another process has replaced it.
+//! Binding replaces a stale socket file left by a killed server. Dropping a [`BoundSocket`] removes
+//! its file, unless another process has replaced it.
 
 use std::ffi::OsString;
 use std::fmt;
@@ -25,12 +25,12 @@ const TCP_KEEPALIVE: Duration = Duration::from_secs(30);
 
 /// An address to listen on.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub enum Address {
+pub enum ListenAddress {
     Tcp(SocketAddr),
     Unix(PathBuf),
 }
 
-impl Address {
+impl ListenAddress {
     /// Returns the Unix socket address for a percent-encoded URL path.
     pub(crate) fn file(path: &str) -> Self {
         Self::Unix(OsString::from_vec(percent_encoding::percent_decode_str(path).collect()).into())
@@ -45,7 +45,7 @@ impl Address {
     }
 }
 
-impl fmt::Display for Address {
+impl fmt::Display for ListenAddress {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Tcp(address) => address.fmt(f),
@@ -56,7 +56,7 @@ impl fmt::Display for Address {
 
 /// A bound socket. The server binds first, so that a port conflict leaves its data unchanged.
 #[derive(Debug)]
-pub enum Socket {
+pub enum BoundSocket {
     Tcp(TcpListener),
     Unix(UnixListener, SocketFile),
 }
@@ -81,12 +81,12 @@ impl Drop for SocketFile {
     }
 }
 
-impl Socket {
+impl BoundSocket {
     /// Binds and listens. `reuse_port` sets `SO_REUSEPORT`.
-    pub fn bind(address: &Address, reuse_port: bool) -> io::Result<Self> {
+    pub fn bind(address: &ListenAddress, reuse_port: bool) -> io::Result<Self> {
         let socket = match address {
-            Address::Tcp(address) => Self::Tcp(bind_tcp(*address, reuse_port)?),
-            Address::Unix(path) => {
+            ListenAddress::Tcp(address) => Self::Tcp(bind_tcp(*address, reuse_port)?),
+            ListenAddress::Unix(path) => {
                 remove_stale_socket(path)?;
                 let listener = UnixListener::bind(path)?;
                 let metadata = fs::symlink_metadata(path)?;
@@ -110,10 +110,10 @@ impl Socket {
     }
 
     /// Returns the bound address, including the port that the system chose.
-    pub fn address(&self) -> io::Result<Address> {
+    pub fn address(&self) -> io::Result<ListenAddress> {
         Ok(match self {
-            Self::Tcp(listener) => Address::Tcp(listener.local_addr()?),
-            Self::Unix(_, file) => Address::Unix(file.path.clone()),
+            Self::Tcp(listener) => ListenAddress::Tcp(listener.local_addr()?),
+            Self::Unix(_, file) => ListenAddress::Unix(file.path.clone()),
         })
     }
 
@@ -267,8 +267,8 @@ mod tests {
 
     use super::*;
 
-    fn bind_unix(path: &Path) -> io::Result<Socket> {
-        Socket::bind(&Address::Unix(path.to_owned()), false)
+    fn bind_unix(path: &Path) -> io::Result<BoundSocket> {
+        BoundSocket::bind(&ListenAddress::Unix(path.to_owned()), false)
     }
 
     #[tokio::test]
@@ -287,8 +287,9 @@ mod tests {
     fn backlog_holds_more_than_128_clients() {
         let system_limit = fs::read_to_string("/proc/sys/net/core/somaxconn").unwrap();
         let clients = system_limit.trim().parse::<usize>().unwrap().min(300);
-        let socket = Socket::bind(&Address::Tcp("127.0.0.1:0".parse().unwrap()), false).unwrap();
-        let Address::Tcp(address) = socket.address().unwrap() else { panic!("a port") };
+        let socket =
+            BoundSocket::bind(&ListenAddress::Tcp("127.0.0.1:0".parse().unwrap()), false).unwrap();
+        let ListenAddress::Tcp(address) = socket.address().unwrap() else { panic!("a port") };
         // A client that finds the backlog full retries after a second, which exceeds this limit.
         let limit = Duration::from_millis(900);
         let waiting: Vec<_> = (0..clients)
@@ -343,19 +344,23 @@ mod tests {
 
     #[test]
     fn sharing_a_port_requires_reuse_port() {
-        let any = Address::Tcp("127.0.0.1:0".parse().unwrap());
-        let one = Socket::bind(&any, true).unwrap();
+        let any = ListenAddress::Tcp("127.0.0.1:0".parse().unwrap());
+        let one = BoundSocket::bind(&any, true).unwrap();
         let address = one.address().unwrap();
-        let other = Socket::bind(&address, true).unwrap();
+        let other = BoundSocket::bind(&address, true).unwrap();
         assert_eq!(other.address().unwrap(), address);
-        assert_eq!(Socket::bind(&address, false).unwrap_err().kind(), io::ErrorKind::AddrInUse);
+        assert_eq!(
+            BoundSocket::bind(&address, false).unwrap_err().kind(),
+            io::ErrorKind::AddrInUse
+        );
     }
 
     #[test]
     fn wildcard_address_accepts_ipv4_and_ipv6() {
         let reached = |listen: &str, from: &str| {
-            let bound = Socket::bind(&Address::Tcp(listen.parse().unwrap()), false).unwrap();
-            let Address::Tcp(address) = bound.address().unwrap() else { panic!() };
+            let bound =
+                BoundSocket::bind(&ListenAddress::Tcp(listen.parse().unwrap()), false).unwrap();
+            let ListenAddress::Tcp(address) = bound.address().unwrap() else { panic!() };
             std::net::TcpStream::connect((from.parse::<IpAddr>().unwrap(), address.port())).is_ok()
         };
         assert!(reached("0.0.0.0:0", "127.0.0.1") && reached("[::]:0", "127.0.0.1"));

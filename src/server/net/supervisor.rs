@@ -14,12 +14,12 @@ use super::listener::{GRACE, ServerBuilder, Serving};
 use super::listener_kind::ListenerKind;
 use super::port::Port;
 use super::tls::Security;
-use crate::server::bootstrap::data::Data;
+use crate::server::bootstrap::data::DataOptions;
 use crate::server::bootstrap::error::Error;
 use crate::server::controls::{Controls, Restart};
-use crate::server::node::Node;
+use crate::server::node::ServerNode;
 use crate::server::options::unix_millis;
-use crate::server::write::threads::Running;
+use crate::server::write::threads::WriteThreads;
 
 #[derive(Debug)]
 enum Command {
@@ -30,7 +30,7 @@ enum Command {
         done: Option<oneshot::Sender<()>>,
     },
     /// Asks for the node, which is `None` while the server is away.
-    Node(oneshot::Sender<Option<Node>>),
+    Node(oneshot::Sender<Option<ServerNode>>),
     Stop {
         grace: Duration,
     },
@@ -43,30 +43,30 @@ enum Event {
 }
 
 /// A server that has opened its data and is about to serve.
-pub(crate) struct Launch {
+pub(crate) struct ServerLaunch {
     pub(crate) builder: ServerBuilder,
-    pub(crate) data: Data,
-    pub(crate) node: Node,
-    pub(crate) running: Running,
+    pub(crate) data: DataOptions,
+    pub(crate) node: ServerNode,
+    pub(crate) running: WriteThreads,
     /// The server must be temporary and listen only on loopback.
     pub(crate) test_controls: bool,
 }
 
-/// The handle of a supervised server. Its owner must call [`Supervisor::stop`].
+/// The handle of a supervised server. Its owner must call [`ServerSupervisor::stop`].
 #[derive(Debug)]
-pub(crate) struct Supervisor {
+pub(crate) struct ServerSupervisor {
     commands: mpsc::UnboundedSender<Command>,
     controls: Option<Arc<Controls>>,
     thread: JoinHandle<Result<(), Error>>,
 }
 
-impl Supervisor {
+impl ServerSupervisor {
     /// Starts serving. `on_failure` runs if the server fails, or cannot start again.
     pub(crate) fn start(
-        launch: Launch,
+        launch: ServerLaunch,
         on_failure: impl Fn() + Send + 'static,
     ) -> Result<Self, Error> {
-        let Launch { mut builder, data, node, running, test_controls } = launch;
+        let ServerLaunch { mut builder, data, node, running, test_controls } = launch;
         let failed = |source| Error::Thread { name: "the supervisor", source };
         let (commands, queue) = mpsc::unbounded_channel();
         let controls = if test_controls {
@@ -99,13 +99,14 @@ impl Supervisor {
     }
 
     /// Returns the node after any restart in progress, or `None` if the server is not running.
-    pub(crate) async fn node(&self) -> Option<Node> {
+    pub(crate) async fn node(&self) -> Option<ServerNode> {
         let (reply, node) = oneshot::channel();
         self.commands.send(Command::Node(reply)).ok()?;
         node.await.ok()?
     }
 
-    /// Restarts the server. Returns `false` if it has failed; [`Supervisor::stop`] has the reason.
+    /// Restarts the server. Returns `false` if it has failed; [`ServerSupervisor::stop`] has the
+    /// reason.
     pub(crate) async fn restart(&self, restart: Restart, grace: Duration) -> bool {
         let (done, finished) = oneshot::channel();
         let command = Command::Restart { restart, grace, done: Some(done) };
@@ -124,7 +125,7 @@ impl Supervisor {
 struct Supervised {
     builder: ServerBuilder,
     ports: Vec<(ListenerKind, Port, Security)>,
-    data: Data,
+    data: DataOptions,
     /// `None` while the server is away.
     serving: Option<Serving>,
     has_failed: bool,
@@ -224,7 +225,7 @@ impl Supervised {
         self.serve(node, running)
     }
 
-    fn serve(&mut self, node: Node, running: Running) -> Result<(), Error> {
+    fn serve(&mut self, node: ServerNode, running: WriteThreads) -> Result<(), Error> {
         let open = |(kind, port, security): &mut (ListenerKind, Port, Security)| {
             let socket = port.open().map_err(cannot(&format!("listen on {}", port.address())))?;
             Ok((*kind, socket, security.clone()))

@@ -11,7 +11,7 @@ use tokio_rustls::TlsAcceptor;
 use tokio_rustls::rustls::ServerConfig;
 use tokio_rustls::rustls::pki_types::CertificateDer;
 
-use crate::server::grpc::transport::call::Peer;
+use crate::server::grpc::transport::call::ClientPeer;
 use crate::server::grpc::transport::connection::{HEADER_TIMEOUT, Io};
 use crate::server::grpc::transport::rewind::Rewind;
 
@@ -45,7 +45,7 @@ impl Security {
         &self,
         mut stream: Box<dyn Io>,
         address: Option<SocketAddr>,
-    ) -> io::Result<(Box<dyn Io>, Peer)> {
+    ) -> io::Result<(Box<dyn Io>, ClientPeer)> {
         let tls = match self {
             Self::Plaintext => None,
             Self::Tls(tls) => Some(tls),
@@ -55,7 +55,9 @@ impl Security {
                 (first == HANDSHAKE_RECORD).then_some(tls)
             }
         };
-        let Some(tls) = tls else { return Ok((stream, Peer { address, ..Peer::default() })) };
+        let Some(tls) = tls else {
+            return Ok((stream, ClientPeer { address, ..ClientPeer::default() }));
+        };
         // Boxed, so that plaintext connections do not reserve memory for the TLS state.
         Box::pin(tls.handshake(stream, address)).await.inspect_err(|error| {
             // TCP health checks connect and close without a handshake.
@@ -79,7 +81,7 @@ impl TlsListener {
         &self,
         stream: Box<dyn Io>,
         address: Option<SocketAddr>,
-    ) -> io::Result<(Box<dyn Io>, Peer)> {
+    ) -> io::Result<(Box<dyn Io>, ClientPeer)> {
         let accept = TlsAcceptor::from(Arc::clone(&self.config)).accept(stream);
         let stream = timeout(HANDSHAKE_TIMEOUT, accept).await.map_err(|_| {
             let message = format!("the TLS handshake did not finish within {HANDSHAKE_TIMEOUT:?}");
@@ -87,7 +89,7 @@ impl TlsListener {
         })??;
         let leaf = stream.get_ref().1.peer_certificates().and_then(<[_]>::first);
         let common_name = leaf.map(|leaf| (self.common_name)(leaf).unwrap_or_default().into());
-        Ok((Box::new(stream), Peer { address, tls: true, common_name }))
+        Ok((Box::new(stream), ClientPeer { address, tls: true, common_name }))
     }
 }
 

@@ -20,8 +20,8 @@ use super::scan::{SLICE, unreadable};
 use super::sink::{field_length, put_record};
 use crate::format::mvcc::{KeyValue, Revision};
 use crate::server::error::Refused;
-use crate::server::node::Node;
-use crate::store::{Error, View};
+use crate::server::node::ServerNode;
+use crate::store::{Error, StoreView};
 
 const VIEW_LIFETIME: Duration = Duration::from_secs(1);
 
@@ -48,8 +48,8 @@ impl DeferredRecords {
     /// be able to read. The task ends when the receiver is dropped.
     pub(super) fn spawn(
         self,
-        node: &Node,
-        view: &Arc<View>,
+        node: &ServerNode,
+        view: &Arc<StoreView>,
         at: i64,
     ) -> mpsc::Receiver<Result<Bytes, Refused>> {
         let (sender, chunks) = mpsc::channel(1);
@@ -72,9 +72,9 @@ impl DeferredRecords {
 }
 
 struct ChunkEncoder {
-    node: Node,
+    node: ServerNode,
     /// Has each of `rows` that is not in `copies`.
-    view: Arc<View>,
+    view: Arc<StoreView>,
     rows: VecDeque<(Revision, usize)>,
     copies: HashMap<Revision, Box<[u8]>>,
     /// A compaction up to this revision deletes no row that is needed from the view.
@@ -151,7 +151,7 @@ impl ChunkEncoder {
     }
 
     /// Copies each row that is no longer the newest of its key.
-    async fn copy_superseded_rows(&mut self, newest: &View) -> Result<(), Error> {
+    async fn copy_superseded_rows(&mut self, newest: &StoreView) -> Result<(), Error> {
         let mut from = 0;
         while from < self.rows.len() {
             let (mut rows, _) = self.slice_at(from);

@@ -1,7 +1,7 @@
 //! The read path.
 //!
-//! Reads run on a `View` of the store and never enter the WAL, because with one voter the applied
-//! state is linearizable. A stored record is already an encoded `KeyValue`, so it is copied
+//! Reads run on a `StoreView` of the store and never enter the WAL, because with one voter the
+//! applied state is linearizable. A stored record is already an encoded `KeyValue`, so it is copied
 //! straight into the reply. A large reply to Range, or to RangeStream in key order, is copied only
 //! while it is sent. A transaction, gzip and the gateway still need the whole reply in memory.
 

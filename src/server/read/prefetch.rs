@@ -17,8 +17,8 @@ use tokio::sync::oneshot;
 use super::Page;
 use super::reply::MAX_BUFFERED_BYTES;
 use crate::pb::etcdserverpb::RangeRequest;
-use crate::server::node::Node;
-use crate::store::{Error, View};
+use crate::server::node::ServerNode;
+use crate::store::{Error, StoreView};
 
 /// The maximum number of listings that one runtime tracks.
 const MAX_LISTINGS: usize = 4;
@@ -48,8 +48,8 @@ impl Prefetcher {
     /// or in the future, or if the store cannot be read.
     pub(crate) async fn page(
         self: &Rc<Self>,
-        node: &Node,
-        view: &View,
+        node: &ServerNode,
+        view: &StoreView,
         mut request: RangeRequest,
     ) -> Result<Page, Error> {
         // `serializable` does not affect the result, so clear it before matching a prediction.
@@ -83,7 +83,13 @@ impl Prefetcher {
 
     /// Records the predicted `request`, and starts reading its page if `prefetch` is set. `size` is
     /// the size of the previous page.
-    fn predict(self: &Rc<Self>, node: &Node, request: &RangeRequest, size: usize, prefetch: bool) {
+    fn predict(
+        self: &Rc<Self>,
+        node: &ServerNode,
+        request: &RangeRequest,
+        size: usize,
+        prefetch: bool,
+    ) {
         let id = self.next_id.get();
         self.next_id.set(id + 1);
         let page = if prefetch {
@@ -110,7 +116,12 @@ impl Prefetcher {
 }
 
 /// Reads a page, sends it to `sender`, and waits for `PAGE_TTL`. The caller then evicts the page.
-async fn read(node: Node, request: RangeRequest, size: usize, mut sender: oneshot::Sender<Page>) {
+async fn read(
+    node: ServerNode,
+    request: RangeRequest,
+    size: usize,
+    mut sender: oneshot::Sender<Page>,
+) {
     // Let the current reply go out first.
     tokio::task::yield_now().await;
     let view = node.view();
@@ -134,7 +145,7 @@ mod tests {
     use crate::base::disk::{InMemory, Storage};
     use crate::pb::etcdserverpb::{CompactionRequest, PutRequest};
     use crate::server::bootstrap::start::start;
-    use crate::server::options::Options;
+    use crate::server::options::ServerOptions;
     use crate::server::read;
     use crate::server::write::propose::WriteRequest;
 
@@ -142,7 +153,7 @@ mod tests {
         prefetcher.expected.borrow().iter().map(|expected| expected.page.is_some()).collect()
     }
 
-    async fn put(node: &Node, key: usize, value: &str) {
+    async fn put(node: &ServerNode, key: usize, value: &str) {
         let key = format!("k{key:03}").into();
         let value = value.to_owned().into();
         let request = PutRequest { key, value, ..PutRequest::default() };
@@ -153,7 +164,7 @@ mod tests {
     fn next_page_of_a_listing_is_prefetched() {
         let storage: Arc<dyn Storage> = Arc::new(InMemory::default());
         storage.create_dir_all(Path::new("data"), 0o700).unwrap();
-        let options = Options::new("data");
+        let options = ServerOptions::new("data");
         let (node, running) = start(&storage, &options).unwrap().run(storage).unwrap();
         let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().unwrap();
         runtime.block_on(tokio::task::LocalSet::new().run_until(async {

@@ -8,11 +8,11 @@ use crate::pb::etcdserverpb::range_request::{SortOrder, SortTarget};
 use crate::pb::etcdserverpb::{RangeRequest, RangeResponse, ResponseHeader};
 use crate::pb::mvccpb;
 use crate::server::grpc::Encoded;
-use crate::store::{Error, RangeSummary, View};
+use crate::store::{Error, RangeSummary, StoreView};
 
 /// Evaluates a range without yielding, for use in a transaction. The response has no header. Fails
 /// if the revision is compacted or in the future, or if the store cannot be read.
-pub fn range(view: &View, request: &RangeRequest) -> Result<RangeResponse, Error> {
+pub fn range(view: &StoreView, request: &RangeRequest) -> Result<RangeResponse, Error> {
     let mut scan = Scan::begin(view, request)?;
     let mut kvs = Vec::new();
     while !scan.step(view, &mut kvs, SLICE)? {}
@@ -25,7 +25,7 @@ fn response(answer: RangeSummary, kvs: Vec<mvccpb::KeyValue>) -> RangeResponse {
 
 /// Like [`range()`], but periodically yields to other tasks.
 pub(super) async fn range_yielding(
-    view: &View,
+    view: &StoreView,
     request: &RangeRequest,
 ) -> Result<RangeResponse, Error> {
     let mut scan = Scan::begin(view, request)?;
@@ -36,7 +36,7 @@ pub(super) async fn range_yielding(
 
 /// Like [`range()`], but yields periodically and returns the encoded response with `header`.
 pub(crate) async fn encoded(
-    view: &View,
+    view: &StoreView,
     request: &RangeRequest,
     header: &ResponseHeader,
 ) -> Result<RangeReply, Error> {
@@ -76,7 +76,7 @@ impl Page {
     /// Reads a page, with `size` bytes reserved for it. `request` must satisfy [`is_page`]. Fails
     /// in the same cases as [`range()`].
     pub(crate) async fn read(
-        view: &View,
+        view: &StoreView,
         request: &RangeRequest,
         size: usize,
     ) -> Result<Self, Error> {

@@ -6,9 +6,9 @@ use super::deferred::DeferredRecords;
 use super::range::encode_totals;
 use super::sink::{Projection, Sink};
 use crate::format::mvcc::{NotKeyValue, Revision};
-use crate::server::grpc::{Encoded, Gap, ReplyFrame};
-use crate::server::node::Node;
-use crate::store::{RangeSummary, View};
+use crate::server::grpc::{Encoded, ReplyFrame, StreamedPart};
+use crate::server::node::ServerNode;
+use crate::store::{RangeSummary, StoreView};
 
 /// Large records beyond this size of a reply are deferred. The allocator usually reuses a buffer of
 /// this size, but a larger one costs a fault for each page.
@@ -61,13 +61,16 @@ impl RangeReply {
     }
 
     /// Starts to encode the deferred records. `view` must be able to read the reply's revision.
-    pub(crate) fn into_frame(self, node: &Node, view: &Arc<View>) -> ReplyFrame {
+    pub(crate) fn into_frame(self, node: &ServerNode, view: &Arc<StoreView>) -> ReplyFrame {
         let length = self.deferred.length;
         if length == 0 {
             return self.encoded.into();
         }
         let chunks = self.deferred.spawn(node, view, self.at);
-        ReplyFrame::with_gap(self.encoded, Gap { length, following: self.totals_bytes, chunks })
+        ReplyFrame::with_gap(
+            self.encoded,
+            StreamedPart { length, following: self.totals_bytes, chunks },
+        )
     }
 }
 

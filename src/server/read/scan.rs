@@ -9,7 +9,9 @@ use crate::format::mvcc::range_order::{self, within};
 use crate::format::mvcc::{NotKeyValue, Revision};
 use crate::pb::etcdserverpb::RangeRequest;
 use crate::pb::etcdserverpb::range_request::{SortOrder, SortTarget};
-use crate::store::{Counting, End, Error, KeyRange, RangeItem, RangeSummary, View, WalkOutcome};
+use crate::store::{
+    Counting, End, Error, KeyRange, RangeItem, RangeSummary, StoreView, WalkOutcome,
+};
 
 /// How much a scan reads before it yields.
 #[derive(Debug, Clone, Copy)]
@@ -86,11 +88,11 @@ pub(crate) fn has_filters(request: &RangeRequest) -> bool {
 
 impl<'q> Scan<'q> {
     /// Starts a scan. Fails if the revision is compacted or in the future.
-    pub(super) fn begin(view: &View, request: &'q RangeRequest) -> Result<Self, Error> {
+    pub(super) fn begin(view: &StoreView, request: &'q RangeRequest) -> Result<Self, Error> {
         Self::new(view, request, true)
     }
 
-    fn new(view: &View, request: &'q RangeRequest, counts: bool) -> Result<Self, Error> {
+    fn new(view: &StoreView, request: &'q RangeRequest, counts: bool) -> Result<Self, Error> {
         let at = view.at(request.revision)?;
         let range = KeyRange::new(&request.key, &request.range_end);
         let count = counts.then(|| Counting::begin(view, range, at));
@@ -131,14 +133,14 @@ impl<'q> Scan<'q> {
     }
 
     /// Starts the scan of one RangeStream chunk, which skips the count and tracks the last key.
-    pub(super) fn begin_chunk(view: &View, request: &'q RangeRequest) -> Result<Self, Error> {
+    pub(super) fn begin_chunk(view: &StoreView, request: &'q RangeRequest) -> Result<Self, Error> {
         Ok(Self { last: Some(Vec::new()), ..Self::new(view, request, false)? })
     }
 
     /// Reads about one slice. Returns whether the scan is complete.
     pub(super) fn step(
         &mut self,
-        view: &View,
+        view: &StoreView,
         sink: &mut impl Sink,
         slice: Slice,
     ) -> Result<bool, Error> {
@@ -159,14 +161,18 @@ impl<'q> Scan<'q> {
     }
 
     /// Runs the scan to completion, and yields to other tasks between slices.
-    pub(super) async fn finish(&mut self, view: &View, sink: &mut impl Sink) -> Result<(), Error> {
+    pub(super) async fn finish(
+        &mut self,
+        view: &StoreView,
+        sink: &mut impl Sink,
+    ) -> Result<(), Error> {
         while !self.step(view, sink, SLICE)? {
             tokio::task::yield_now().await;
         }
         Ok(())
     }
 
-    fn walk(&mut self, view: &View, sink: &mut impl Sink, slice: Slice) -> Result<(), Error> {
+    fn walk(&mut self, view: &StoreView, sink: &mut impl Sink, slice: Slice) -> Result<(), Error> {
         let start = std::mem::take(&mut self.next);
         let end = KeyRange::new(&self.request.key, &self.request.range_end).end;
         let mut rows = 0;
@@ -210,7 +216,7 @@ impl<'q> Scan<'q> {
     /// After a partial batch, the walk resumes after the last emitted key.
     fn emit_batch(
         &mut self,
-        view: &View,
+        view: &StoreView,
         batch: &[RangeItem<'_>],
         sink: &mut impl Sink,
         max: usize,
@@ -315,7 +321,7 @@ impl<'q> Scan<'q> {
 
     fn emit_sorted(
         &mut self,
-        view: &View,
+        view: &StoreView,
         sink: &mut impl Sink,
         from: usize,
         slice: Slice,

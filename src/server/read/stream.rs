@@ -11,7 +11,7 @@ use super::sink::{Projection, Sink};
 use crate::format::mvcc::{NotKeyValue, Revision};
 use crate::pb::etcdserverpb::{RangeRequest, ResponseHeader};
 use crate::server::grpc::Encoded;
-use crate::store::{Error, RangeSummary, View};
+use crate::store::{Error, RangeSummary, StoreView};
 
 /// The state of a RangeStream call. Each chunk may be read from a newer view.
 ///
@@ -85,7 +85,7 @@ impl RangeChunks {
     /// Starts a stream. `header` has the revision of `view`, and `target` is `--max-request-bytes`.
     /// Fails if the revision is compacted or in the future.
     pub(crate) fn begin(
-        view: &View,
+        view: &StoreView,
         mut request: RangeRequest,
         header: ResponseHeader,
         target: usize,
@@ -113,7 +113,7 @@ impl RangeChunks {
 
     /// Returns the next encoded `RangeStreamResponse`, or `None` after the last. Fails if the
     /// revision has been compacted, or if the store cannot be read.
-    pub(crate) async fn next(&mut self, view: &View) -> Result<Option<RangeReply>, Error> {
+    pub(crate) async fn next(&mut self, view: &StoreView) -> Result<Option<RangeReply>, Error> {
         if self.done {
             return Ok(None);
         }
@@ -148,7 +148,7 @@ impl RangeChunks {
         Ok(Some(finish_chunk(chunk, self.done.then_some(&self.header))))
     }
 
-    async fn split_sorted(&self, view: &View) -> Result<VecDeque<RangeReply>, Error> {
+    async fn split_sorted(&self, view: &StoreView) -> Result<VecDeque<RangeReply>, Error> {
         let at = self.request.revision;
         let current = new_chunk(0, at);
         let mut splitter =
@@ -161,7 +161,7 @@ impl RangeChunks {
     }
 
     /// Counts the keys after the last one that was sent.
-    async fn count_rest(&self, view: &View) -> Result<u64, Error> {
+    async fn count_rest(&self, view: &StoreView) -> Result<u64, Error> {
         let request = RangeRequest { count_only: true, limit: 0, ..self.request.clone() };
         let mut scan = Scan::begin(view, &request)?;
         scan.finish(view, &mut Vec::new()).await?;

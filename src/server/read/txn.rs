@@ -6,10 +6,10 @@ use crate::format::mvcc::OutOfRange;
 use crate::pb::etcdserverpb::request_op::Request;
 use crate::pb::etcdserverpb::response_op::Response;
 use crate::pb::etcdserverpb::{Compare, ResponseHeader, ResponseOp, TxnRequest, TxnResponse};
-use crate::store::{Comparing, Error, View};
+use crate::store::{Comparing, Error, StoreView};
 
 /// Evaluates a comparison, and yields between slices of a large range.
-async fn holds(view: &View, compare: &Compare) -> Result<bool, Error> {
+async fn holds(view: &StoreView, compare: &Compare) -> Result<bool, Error> {
     let mut comparing = Comparing::begin(compare);
     loop {
         if let Some(holds) = comparing.step(view, SLICE.rows)? {
@@ -21,7 +21,7 @@ async fn holds(view: &View, compare: &Compare) -> Result<bool, Error> {
 
 /// Runs a read-only transaction. The caller sets the header of the response. Fails if a revision is
 /// compacted or in the future, or if the store cannot be read.
-pub(crate) async fn txn(view: &View, request: &TxnRequest) -> Result<TxnResponse, Error> {
+pub(crate) async fn txn(view: &StoreView, request: &TxnRequest) -> Result<TxnResponse, Error> {
     let mut succeeded = true;
     for compare in &request.compare {
         succeeded = holds(view, compare).await?;

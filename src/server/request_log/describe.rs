@@ -3,18 +3,23 @@
 use bytes::Bytes;
 use prost::Message;
 
-use crate::format::request_text::{Describe, Words, txn};
+use crate::format::request_text::{Describe, RequestWords, txn};
 use crate::pb::etcdserverpb as pb;
 use crate::pb::etcdserverpb::watch_create_request::FilterType;
 use crate::pb::nested::Deep;
 use crate::pb::{v3electionpb as election, v3lockpb as lock};
-use crate::server::node::Node;
+use crate::server::node::ServerNode;
 
 /// Describes the request of a method other than `Watch`. A transaction needs its `reply`.
 ///
 /// The result is empty if the request has nothing to show or cannot be decoded.
-pub(super) fn request(node: &Node, method: &str, bytes: &Bytes, reply: Option<&[u8]>) -> Words {
-    let mut words = Words::default();
+pub(super) fn request(
+    node: &ServerNode,
+    method: &str,
+    bytes: &Bytes,
+    reply: Option<&[u8]>,
+) -> RequestWords {
+    let mut words = RequestWords::default();
     let mut request = Request { words: &mut words, bytes };
     match method {
         "Range" | "RangeStream" => request.describe::<pb::RangeRequest>(),
@@ -60,7 +65,7 @@ pub(super) fn request(node: &Node, method: &str, bytes: &Bytes, reply: Option<&[
     words
 }
 
-fn auth(node: &Node, method: &str, mut request: Request<'_>) {
+fn auth(node: &ServerNode, method: &str, mut request: Request<'_>) {
     match method {
         // An unknown name may be a password typed into the wrong field.
         "Authenticate" => request.show(|words, it: pb::AuthenticateRequest| {
@@ -85,7 +90,7 @@ fn auth(node: &Node, method: &str, mut request: Request<'_>) {
 }
 
 struct Request<'a> {
-    words: &'a mut Words,
+    words: &'a mut RequestWords,
     bytes: &'a Bytes,
 }
 
@@ -94,15 +99,18 @@ impl Request<'_> {
         self.show(|words, request: Q| request.describe(words));
     }
 
-    fn show<Q: Message + Default>(&mut self, show: impl FnOnce(&mut Words, Q) -> &mut Words) {
+    fn show<Q: Message + Default>(
+        &mut self,
+        show: impl FnOnce(&mut RequestWords, Q) -> &mut RequestWords,
+    ) {
         if let Ok(request) = Q::decode(self.bytes.clone()) {
             show(self.words, request);
         }
     }
 }
 
-pub(super) fn watch(request: &pb::WatchCreateRequest) -> Words {
-    let mut words = Words::default();
+pub(super) fn watch(request: &pb::WatchCreateRequest) -> RequestWords {
+    let mut words = RequestWords::default();
     words
         .range(&request.key, &request.range_end)
         .number("start_revision", request.start_revision)

@@ -5,18 +5,18 @@ use std::net::SocketAddr;
 use std::sync::Arc;
 use std::time::Duration;
 
-use crate::format::request_text::{Keys, escaped};
+use crate::format::request_text::{EscapedKeys, escaped};
 use crate::pb::status::Code;
 use crate::server::error::Refused;
 
 /// Receives each entry, on the thread that serves the call and before the client has the reply.
 #[derive(Clone)]
-pub(crate) struct RequestSink(pub(crate) Arc<dyn Fn(&Entry<'_>) + Send + Sync>);
+pub(crate) struct RequestSink(pub(crate) Arc<dyn Fn(&RequestEntry<'_>) + Send + Sync>);
 
 impl RequestSink {
     /// Logs a change that no call has asked for, such as the expiry of a lease.
     pub(crate) fn log_event(&self, name: &str, details: &str, revision: Option<i64>) {
-        (self.0)(&Entry {
+        (self.0)(&RequestEntry {
             client: Origin::Server,
             user: None,
             via_gateway: false,
@@ -48,13 +48,13 @@ pub(crate) enum Origin {
 
 /// A call, or one step of a stream. Any text from the client is escaped and limited in length.
 #[derive(Debug)]
-pub(crate) struct Entry<'a> {
+pub(crate) struct RequestEntry<'a> {
     pub(crate) client: Origin,
     pub(crate) user: Option<&'a str>,
     pub(crate) via_gateway: bool,
     pub(crate) method: &'a str,
     /// The keys of a request that names one key or one range.
-    pub(crate) keys: Option<&'a Keys>,
+    pub(crate) keys: Option<&'a EscapedKeys>,
     /// The whole request, including its keys.
     pub(crate) request: &'a str,
     pub(crate) error: Option<&'a Refused>,
@@ -67,7 +67,7 @@ pub(crate) struct Entry<'a> {
     pub(crate) took: Duration,
 }
 
-impl Entry<'_> {
+impl RequestEntry<'_> {
     pub(crate) fn outcome(&self) -> Code {
         self.error.map_or(Code::Ok, |error| error.code)
     }
@@ -92,7 +92,7 @@ impl Entry<'_> {
     }
 }
 
-impl fmt::Display for Entry<'_> {
+impl fmt::Display for RequestEntry<'_> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let client = self.client_text();
         let error = self.error_text();
@@ -115,7 +115,7 @@ impl fmt::Display for Entry<'_> {
 
 /// The readable form: `127.0.0.1:50412 app Put "a" value_size=1 -> OK revision=2 0.153ms`.
 ///
-/// Its parts come from an [`Entry`], or from the fields of a line in the JSON log.
+/// Its parts come from a [`RequestEntry`], or from the fields of a line in the JSON log.
 pub(crate) struct RequestLine<'a> {
     pub(crate) client: &'a str,
     pub(crate) via: Option<&'a str>,

@@ -2,7 +2,7 @@
 //!
 //! ```text
 //!  stats     etcd's `request stats` line, at debug level or for a slow unary call
-//!  recorder  an `Entry` for each call, watcher and keepalive, for `--log-requests`
+//!  recorder  a `RequestEntry` for each call, watcher and keepalive, for `--log-requests`
 //! ```
 //! Neither form holds a value, a password or a token. Both name each field that they show, so a
 //! field that is added to a request stays hidden.
@@ -15,5 +15,5 @@ mod replies;
 pub(super) mod stats;
 mod watch;
 
-pub(crate) use entry::{Entry, RequestLine, RequestSink};
-pub(super) use recorder::Recorder;
+pub(crate) use entry::{RequestEntry, RequestLine, RequestSink};
+pub(super) use recorder::CallRecorder;

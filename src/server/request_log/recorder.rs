@@ -7,27 +7,27 @@ use std::time::{Duration, Instant};
 
 use bytes::Bytes;
 
-use super::entry::{Entry, Origin, RequestSink};
+use super::entry::{Origin, RequestEntry, RequestSink};
 use super::watch::Watchers;
 use super::{describe, replies};
-use crate::format::request_text::{Words, escaped};
+use crate::format::request_text::{RequestWords, escaped};
 use crate::pb::status::Code;
 use crate::server::error::Refused;
-use crate::server::grpc::Call;
-use crate::server::grpc::transport::injection::{Effect, Injection};
-use crate::server::grpc::transport::observer::{CallLog, Observed, Observer, Rejected};
+use crate::server::grpc::ServerCall;
+use crate::server::grpc::transport::injection::{InjectedEffect, Injection};
+use crate::server::grpc::transport::observer::{CallLog, CallObserver, Observed, Rejected};
 use crate::server::net::context::Local;
 
 const CANCELED: Refused = Refused::new(Code::Canceled, "");
 
 #[derive(Debug, Clone)]
-pub(crate) struct Recorder {
+pub(crate) struct CallRecorder {
     pub(crate) local: Rc<Local>,
     pub(crate) sink: RequestSink,
 }
 
-impl CallLog for Recorder {
-    fn observe(&self, call: &Call) -> Observed {
+impl CallLog for CallRecorder {
+    fn observe(&self, call: &ServerCall) -> Observed {
         let caller = self.local.node.caller(call).ok();
         let user = caller.as_ref().and_then(|caller| caller.user()).filter(|user| !user.is_empty());
         let method = method_name(call.method);
@@ -50,7 +50,7 @@ impl CallLog for Recorder {
             lines,
             shape,
             request: None,
-            line: Line::new(Words::default()),
+            line: Line::new(RequestWords::default()),
             has_ended: false,
         })
     }
@@ -60,7 +60,7 @@ impl CallLog for Recorder {
         let is_unknown = matches!(call.error.code, Code::Unimplemented | Code::NotFound);
         let is_rpc = !is_unknown && !call.path.starts_with("/v3/");
         let method = if is_rpc { method_name(call.path) } else { call.path };
-        (self.sink.0)(&Entry {
+        (self.sink.0)(&RequestEntry {
             client: Origin::Client(call.peer),
             user: None,
             via_gateway: call.via_gateway,
@@ -85,22 +85,22 @@ fn method_name(path: &str) -> &str {
 /// The parts of an entry that differ within one call.
 #[derive(Debug)]
 pub(super) struct Line {
-    pub(super) request: Words,
-    pub(super) result: Words,
+    pub(super) request: RequestWords,
+    pub(super) result: RequestWords,
     pub(super) revision: Option<i64>,
     begun: Instant,
 }
 
 impl Line {
-    pub(super) fn new(request: Words) -> Self {
-        Self { request, result: Words::default(), revision: None, begun: Instant::now() }
+    pub(super) fn new(request: RequestWords) -> Self {
+        Self { request, result: RequestWords::default(), revision: None, begun: Instant::now() }
     }
 }
 
 /// Writes the entries of one call.
 #[derive(Debug)]
 pub(super) struct Lines {
-    recorder: Recorder,
+    recorder: CallRecorder,
     client: Option<SocketAddr>,
     user: Option<String>,
     via_gateway: bool,
@@ -115,12 +115,12 @@ impl Lines {
         let (error, injected) =
             match self.injection.as_ref().map(|it| (&it.effect, it.after_handler)) {
                 None => (error, None),
-                Some((Effect::Error(error), false)) => (Some(error), Some("before")),
-                Some((Effect::Error(error), true)) => (Some(error), Some("after")),
-                Some((Effect::Delay(_), false)) => (error, Some("delay-before")),
-                Some((Effect::Delay(_), true)) => (error, Some("delay-after")),
+                Some((InjectedEffect::Error(error), false)) => (Some(error), Some("before")),
+                Some((InjectedEffect::Error(error), true)) => (Some(error), Some("after")),
+                Some((InjectedEffect::Delay(_), false)) => (error, Some("delay-before")),
+                Some((InjectedEffect::Delay(_), true)) => (error, Some("delay-after")),
             };
-        (self.recorder.sink.0)(&Entry {
+        (self.recorder.sink.0)(&RequestEntry {
             client: Origin::Client(self.client),
             user: self.user.as_deref(),
             via_gateway: self.via_gateway,
@@ -136,7 +136,7 @@ impl Lines {
         self.written += 1;
     }
 
-    fn describe(&self, request: &Bytes, reply: Option<&[u8]>) -> Words {
+    fn describe(&self, request: &Bytes, reply: Option<&[u8]>) -> RequestWords {
         describe::request(&self.recorder.local.node, self.method, request, reply)
     }
 }
@@ -164,7 +164,7 @@ struct OpenCall {
     has_ended: bool,
 }
 
-impl Observer for OpenCall {
+impl CallObserver for OpenCall {
     fn injected(&mut self, injection: &Injection) {
         self.lines.injection = Some(injection.clone());
     }

@@ -1,10 +1,10 @@
 //! Describes a reply for the request log.
 
-use crate::format::request_text::Words;
+use crate::format::request_text::RequestWords;
 pub(super) use crate::format::request_text::reply::*;
 
 /// Describes the reply to a unary call or a keepalive. The numbers are those of `proto/`.
-pub(super) fn describe(words: &mut Words, method: &str, reply: &[u8]) {
+pub(super) fn describe(words: &mut RequestWords, method: &str, reply: &[u8]) {
     match method {
         "Range" => words.field("count", range_count(reply)).flag("more", integer(reply, 3) != 0),
         "DeleteRange" => words.field("deleted", deleted(reply)),

@@ -10,7 +10,7 @@ use crate::base::calendar::Timestamp;
 use crate::base::go::flags::GoDuration;
 use crate::pb::etcdserverpb::TxnRequest;
 use crate::pb::nested::Deep;
-use crate::server::grpc::Ended;
+use crate::server::grpc::CallOutcome;
 
 #[derive(Debug, Default)]
 struct Stats {
@@ -24,7 +24,12 @@ struct Stats {
 /// Logs a unary call. As in etcd, a slow call is a warning only if the debug level is off.
 ///
 /// `request` is `None` unless a handler of the KV service ran. `reply` is `None` after an error.
-pub(crate) fn log(call: &Ended, is_slow: bool, request: Option<&Bytes>, reply: Option<&[u8]>) {
+pub(crate) fn log(
+    call: &CallOutcome,
+    is_slow: bool,
+    request: Option<&Bytes>,
+    reply: Option<&[u8]>,
+) {
     let is_debug = tracing::enabled!(tracing::Level::DEBUG);
     if !is_debug && !is_slow {
         return;
@@ -59,7 +64,7 @@ pub(crate) fn log(call: &Ended, is_slow: bool, request: Option<&Bytes>, reply: O
 }
 
 /// Returns `None` for a method whose requests etcd does not describe.
-fn measure(call: &Ended, request: &Bytes, reply: Option<&[u8]>) -> Option<Stats> {
+fn measure(call: &CallOutcome, request: &Bytes, reply: Option<&[u8]>) -> Option<Stats> {
     let mut stats = match call.method.strip_prefix("/etcdserverpb.KV/")? {
         "Range" => Stats {
             response_count: reply.map_or(0, replies::range_count),

@@ -2,7 +2,7 @@
 //!
 //! Watchers that need the same revision next form a group, so that history is read once for all of
 //! them. The groups advance in round-robin order, one step at a time. A step reads a bounded number
-//! of rows. No `View` of the store is held between steps.
+//! of rows. No `StoreView` of the store is held between steps.
 //!
 //! Groups merge when they reach the same revision. For example, if one group is at revision 12 and
 //! another at 57, a step of the first group stops after revision 56 at the latest.
@@ -17,7 +17,7 @@ use super::event::{Event, Events};
 use super::hub::{Hub, State, decode};
 use super::matcher::Matcher;
 use super::response::Payload;
-use crate::store::{Error, View};
+use crate::store::{Error, StoreView};
 
 const MAX_STEP_ROWS: usize = 2000;
 const MAX_STEP_BYTES: usize = 1 << 20;
@@ -100,7 +100,7 @@ impl Groups {
 impl Hub {
     /// Advances one group by one step through the current `view`. Returns whether work remains.
     /// Fails if the store cannot be read.
-    pub(crate) fn catch_up(&mut self, view: &View) -> Result<bool, Error> {
+    pub(crate) fn catch_up(&mut self, view: &StoreView) -> Result<bool, Error> {
         let Some((group_id, mut group)) = self.groups.next() else { return Ok(false) };
         if group.position < view.compacted() {
             self.flush(group_id, &mut group, view.revision());
@@ -121,7 +121,7 @@ impl Hub {
     }
 
     /// Buffers the next events for a group's watchers, and returns the group's new position.
-    fn read(&mut self, group_id: u32, group: &mut Group, view: &View) -> Result<i64, Error> {
+    fn read(&mut self, group_id: u32, group: &mut Group, view: &StoreView) -> Result<i64, Error> {
         let limit = self.groups.first_from(group.position).unwrap_or(i64::MAX);
         let max = self.budget.share(MIN_BUFFERED_BYTES, MAX_BUFFERED_BYTES);
         let mut main = 0;
@@ -176,7 +176,7 @@ impl Hub {
 
     /// Reinserts a group at its new position. If the group has caught up, its watchers become
     /// synced instead, and get further events from `Hub::feed`.
-    fn reinsert(&mut self, group_id: u32, mut group: Group, view: &View) {
+    fn reinsert(&mut self, group_id: u32, mut group: Group, view: &StoreView) {
         if group.position > view.revision().max(self.revision) {
             self.flush(group_id, &mut group, view.revision());
             for slot in group.members.drain() {

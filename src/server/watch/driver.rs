@@ -10,11 +10,11 @@ use std::task::Poll;
 use std::time::Duration;
 
 use super::{Counts, Hub, Ids, StreamId};
-use crate::server::metrics::Calls;
-use crate::server::node::Node;
+use crate::server::metrics::CallCounters;
+use crate::server::node::ServerNode;
 use crate::server::options::GRPC_OVERHEAD_BYTES;
 use crate::server::state::Interest;
-use crate::store::{self, View};
+use crate::store::{self, StoreView};
 
 /// The default of `--watch-progress-notify-interval`.
 pub(crate) const NOTIFY_INTERVAL: Duration = Duration::from_secs(600);
@@ -26,17 +26,17 @@ pub(crate) struct WatchDriver {
     hub: RefCell<Hub>,
     interest: Interest,
     interval: Duration,
-    calls: Arc<Calls>,
+    calls: Arc<CallCounters>,
 }
 
 impl WatchDriver {
     /// Creates a driver. `interval` is the value of `--watch-progress-notify-interval`.
     pub(crate) fn new(
-        node: &Node,
+        node: &ServerNode,
         interest: Interest,
         max_request_bytes: usize,
         interval: Duration,
-        calls: Arc<Calls>,
+        calls: Arc<CallCounters>,
     ) -> Self {
         let crate::server::node::Ids { cluster, member, term } = node.ids();
         let ids = Ids { cluster, member, term };
@@ -75,12 +75,12 @@ impl WatchDriver {
     }
 
     /// Passes `view` to [`Hub::feed`], which queues new events. Fails if the store cannot be read.
-    pub(crate) fn feed(&self, view: &View) -> Result<(), store::Error> {
+    pub(crate) fn feed(&self, view: &StoreView) -> Result<(), store::Error> {
         self.hub().feed(view)
     }
 
     /// Runs catch-up steps, and yields between them. Returns only if the store cannot be read.
-    pub(crate) async fn catch_up(&self, node: &Node) -> Result<(), store::Error> {
+    pub(crate) async fn catch_up(&self, node: &ServerNode) -> Result<(), store::Error> {
         loop {
             // Take a new view for each step, because a long-lived view pins old database pages.
             if !self.hub().catch_up(&node.view())? {
@@ -107,7 +107,7 @@ impl WatchDriver {
 #[derive(Debug)]
 pub(crate) struct HubGuard<'w> {
     hub: RefMut<'w, Hub>,
-    calls: &'w Calls,
+    calls: &'w CallCounters,
 }
 
 impl std::ops::Deref for HubGuard<'_> {

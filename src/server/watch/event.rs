@@ -19,7 +19,7 @@ use bytes::Bytes;
 
 use crate::format::mvcc::{KeyValue, OutOfRange};
 use crate::pb::write;
-use crate::store::{Change, Error, View};
+use crate::store::{Error, StoreChange, StoreView};
 
 /// The memory budget for unsent responses. When it is used up, each queue may hold only 16 KiB.
 const BUDGET_BYTES: usize = 32 << 20;
@@ -79,7 +79,7 @@ const EVENTS: u32 = 11;
 impl Event {
     /// Encodes the event for `change`. `record` is the decoded form of `change.record`.
     pub(super) fn new(
-        change: &Change<'_>,
+        change: &StoreChange<'_>,
         record: &KeyValue<'_>,
         budget: &MemoryBudget,
     ) -> Rc<Self> {
@@ -111,7 +111,7 @@ impl Event {
     /// Builds a second encoding of the event, which includes `prev_kv` unless it was compacted.
     ///
     /// Returns the number of bytes that `prev_kv` adds, or 0 if that encoding was already built.
-    pub(super) fn load_previous(&self, view: &View) -> Result<usize, Error> {
+    pub(super) fn load_previous(&self, view: &StoreView) -> Result<usize, Error> {
         if self.created || self.main < 2 || self.with_previous.get().is_some() {
             return Ok(0);
         }

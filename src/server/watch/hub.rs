@@ -22,11 +22,11 @@ use super::catch_up::Groups;
 use super::event::{Event, Events, MemoryBudget};
 use super::matcher::{End, Keys, Matcher};
 use super::queue::SendQueue;
-use super::response::{EventList, Ids, NO_WATCHER, Payload, Response};
+use super::response::{EventList, Ids, NO_WATCHER, Payload, WatchReply};
 use crate::format::mvcc::{self, KeyRange, KeyValue};
 use crate::pb::errors;
 use crate::pb::etcdserverpb::WatchCreateRequest;
-use crate::store::{Change, Error, View};
+use crate::store::{Error, StoreChange, StoreView};
 
 /// Identifies a watch stream within its hub.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, PartialOrd, Ord)]
@@ -132,7 +132,7 @@ pub(crate) struct Hub {
 
 impl Hub {
     /// Creates a hub at the revision of `view`. `limit` is the fragmentation threshold in bytes.
-    pub(crate) fn new(ids: Ids, limit: usize, view: &View) -> Self {
+    pub(crate) fn new(ids: Ids, limit: usize, view: &StoreView) -> Self {
         Self {
             ids,
             limit,
@@ -185,7 +185,12 @@ impl Hub {
     }
 
     /// Handles a create request. `view` is the current view, which may be ahead of the hub.
-    pub(crate) fn create(&mut self, stream: StreamId, request: &WatchCreateRequest, view: &View) {
+    pub(crate) fn create(
+        &mut self,
+        stream: StreamId,
+        request: &WatchCreateRequest,
+        view: &StoreView,
+    ) {
         if self.counts.watchers == 0 {
             // `feed` may be skipped while there are no watchers, so `self.revision` can be stale.
             self.revision = self.revision.max(view.revision());
@@ -218,7 +223,7 @@ impl Hub {
     }
 
     /// Rejects a create request, for example because the caller lacks permission.
-    pub(crate) fn refuse(&mut self, stream: StreamId, reason: String, view: &View) {
+    pub(crate) fn refuse(&mut self, stream: StreamId, reason: String, view: &StoreView) {
         let current = self.revision.max(view.revision());
         self.reply(stream.0, NO_WATCHER, current, Payload::Refused(reason.into()));
     }
@@ -290,7 +295,7 @@ impl Hub {
     }
 
     /// Handles a cancel request. An unknown ID gets no response.
-    pub(crate) fn cancel(&mut self, stream: StreamId, id: i64, view: &View) {
+    pub(crate) fn cancel(&mut self, stream: StreamId, id: i64, view: &StoreView) {
         let Some(slot) = self.stream(stream.0).ids.get(&id).copied() else { return };
         self.remove(slot);
         let current = self.revision.max(view.revision());
@@ -301,7 +306,7 @@ impl Hub {
     ///
     /// There is no response if the stream has no watchers or its queue is full. There is also none
     /// if any of its watchers is behind, starts in the future or was canceled by a compaction.
-    pub(crate) fn progress(&mut self, stream: StreamId, view: &View) {
+    pub(crate) fn progress(&mut self, stream: StreamId, view: &StoreView) {
         let revision = self.revision;
         let progress_revision = view.revision();
         let open = self.stream_mut(stream.0);
@@ -359,7 +364,7 @@ impl Hub {
     /// batches, their events are lost and no error is returned.
     ///
     /// Fails if the store cannot be read. Delivery may then be partial, so all streams must end.
-    pub(crate) fn feed(&mut self, view: &View) -> Result<(), Error> {
+    pub(crate) fn feed(&mut self, view: &StoreView) -> Result<(), Error> {
         if view.revision() > self.revision {
             if self.synced.len() > 0 {
                 self.send_new_events(view)?;
@@ -371,7 +376,7 @@ impl Hub {
         Ok(())
     }
 
-    fn send_new_events(&mut self, view: &View) -> Result<(), Error> {
+    fn send_new_events(&mut self, view: &StoreView) -> Result<(), Error> {
         // The current revision's events, each with the slot of a matching watcher, in row order.
         let mut found: Vec<(u32, Rc<Event>)> = Vec::new();
         let mut matches = Vec::new();
@@ -457,7 +462,7 @@ impl Hub {
         let list = EventList::new(events, watcher.previous, watcher.fragments);
         let ids = self.ids;
         let watch_id = watcher.id;
-        let response = Response { ids, watch_id, revision, payload: Payload::Events(list) };
+        let response = WatchReply { ids, watch_id, revision, payload: Payload::Events(list) };
         stream.queue.push(response, &self.budget);
         if !std::mem::replace(&mut stream.woken, true) {
             self.to_wake.push(at);
@@ -467,7 +472,7 @@ impl Hub {
 
     /// Queues a response without events, even if the queue is full.
     pub(super) fn reply(&mut self, stream: u32, watch_id: i64, revision: i64, payload: Payload) {
-        let response = Response { ids: self.ids, watch_id, revision, payload };
+        let response = WatchReply { ids: self.ids, watch_id, revision, payload };
         let Some(open) = self.streams[stream as usize].as_mut() else { return };
         open.queue.push(response, &self.budget);
         if !std::mem::replace(&mut open.woken, true) {
@@ -503,7 +508,7 @@ impl Hub {
     }
 
     /// Returns a stream's next response. If there is none, `waker` is woken when one arrives.
-    pub(crate) fn next(&mut self, stream: StreamId, waker: &Waker) -> Option<Response> {
+    pub(crate) fn next(&mut self, stream: StreamId, waker: &Waker) -> Option<WatchReply> {
         let limit = self.limit;
         let at = stream.0;
         let open = self.streams[at as usize].as_mut().expect("the stream is open");
@@ -635,7 +640,7 @@ impl Hub {
     }
 }
 
-pub(super) fn decode<'c>(change: &Change<'c>) -> Result<KeyValue<'c>, Error> {
+pub(super) fn decode<'c>(change: &StoreChange<'c>) -> Result<KeyValue<'c>, Error> {
     KeyValue::decode(change.record)
         .map_err(|source| Error::Row { row: change.revision, reason: source.to_string() })
 }

@@ -23,7 +23,7 @@ mod queue;
 mod response;
 
 pub(crate) use hub::{Counts, Hub, StreamId};
-pub(crate) use response::{Ids, Response};
+pub(crate) use response::{Ids, WatchReply};
 
 #[cfg(test)]
 mod tests;

@@ -10,7 +10,7 @@ use std::collections::VecDeque;
 use std::task::Waker;
 
 use super::event::{Events, MemoryBudget};
-use super::response::{Payload, Response};
+use super::response::{Payload, WatchReply};
 
 /// The bounds on one queue's share of the budget.
 const MIN_BYTES: usize = 16 << 10;
@@ -18,7 +18,7 @@ const MAX_BYTES: usize = 8 << 20;
 /// The number of queued replies at which a stream stops reading requests.
 const MAX_REPLIES: usize = 128;
 
-const ENTRY_BYTES: usize = size_of::<Response>();
+const ENTRY_BYTES: usize = size_of::<WatchReply>();
 
 /// Returns how many bytes one queue may hold now.
 fn allowance(budget: &MemoryBudget) -> usize {
@@ -27,7 +27,7 @@ fn allowance(budget: &MemoryBudget) -> usize {
 
 #[derive(Debug, Default)]
 pub(super) struct SendQueue {
-    queue: VecDeque<Response>,
+    queue: VecDeque<WatchReply>,
     /// The size of the responses and their events. Events shared by adjacent responses count once.
     bytes: usize,
     replies: usize,
@@ -49,7 +49,7 @@ impl SendQueue {
         self.replies < MAX_REPLIES
     }
 
-    pub(super) fn push(&mut self, response: Response, budget: &MemoryBudget) {
+    pub(super) fn push(&mut self, response: WatchReply, budget: &MemoryBudget) {
         let new = match (&response.payload, self.queue.back().map(|last| &last.payload)) {
             (Payload::Events(list), Some(Payload::Events(last)))
                 if list.events.ptr_eq(&last.events) =>
@@ -68,7 +68,7 @@ impl SendQueue {
     }
 
     /// Returns the next response or fragment. `limit` is the fragmentation threshold in bytes.
-    pub(super) fn next(&mut self, limit: usize, budget: &MemoryBudget) -> Option<Response> {
+    pub(super) fn next(&mut self, limit: usize, budget: &MemoryBudget) -> Option<WatchReply> {
         let first = self.queue.front_mut()?;
         if let Some(fragment) = first.split_fragment(limit) {
             return Some(fragment);

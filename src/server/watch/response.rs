@@ -24,7 +24,7 @@ pub(crate) struct Ids {
 
 /// A `WatchResponse`.
 #[derive(Debug, Clone)]
-pub(crate) struct Response {
+pub(crate) struct WatchReply {
     pub(super) ids: Ids,
     pub(super) watch_id: i64,
     /// The revision in the header.
@@ -72,7 +72,7 @@ impl EventList {
     }
 }
 
-impl Response {
+impl WatchReply {
     pub(super) fn events(&self) -> u64 {
         if let Payload::Events(list) = &self.payload {
             (list.part.1 - list.part.0).into()

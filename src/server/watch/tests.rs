@@ -15,7 +15,7 @@ use super::*;
 use crate::base::disk::{InMemory, Open, Storage as _};
 use crate::format::bolt::{Db, Options};
 use crate::pb::etcdserverpb::{WatchCreateRequest, WatchResponse};
-use crate::store::{self, KeyRange, Loaded, View};
+use crate::store::{self, KeyRange, LoadedStore, StoreView};
 
 const LIMIT: usize = 4000;
 const IDS: Ids = Ids { cluster: 7, member: 8, term: 2 };
@@ -25,11 +25,11 @@ type ModelEvent = (i64, Vec<u8>, Option<Vec<u8>>);
 
 struct Fixture {
     storage: InMemory,
-    loaded: Loaded,
+    loaded: LoadedStore,
     hub: Hub,
     events: Vec<ModelEvent>,
     /// The views that were published but not yet fed to the hub.
-    views: Vec<Arc<View>>,
+    views: Vec<Arc<StoreView>>,
 }
 
 impl Fixture {
@@ -43,7 +43,7 @@ impl Fixture {
         Self { storage, loaded, hub, events: Vec::new(), views: Vec::new() }
     }
 
-    fn view(&self) -> Arc<View> {
+    fn view(&self) -> Arc<StoreView> {
         self.loaded.writer.shared().view()
     }
 

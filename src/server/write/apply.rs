@@ -3,28 +3,29 @@
 //! After a batch, the server publishes the new view, then queues watch events, then sends replies.
 //! A client that has received a reply or an event can therefore read the change.
 //!
-//! [`Applier`] starts no thread and takes the time as a parameter, so the apply thread, recovery
-//! and simulations can all drive it.
+//! [`EntryApplier`] starts no thread and takes the time as a parameter, so the apply thread,
+//! recovery and simulations can all drive it.
 
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use crate::pb::etcdserverpb::AlarmType;
 use crate::pb::write::Release;
-use crate::store::auth::{AuthChange, AuthError, AuthState, Identity};
-use crate::store::{self, Alarms, Applied, Failure, Refusal, Writer};
+use crate::store::auth::{AuthChange, AuthError, AuthState, UserIdentity};
+use crate::store::{self, Alarms, Applied, ApplyFailure, ApplyRefusal, StoreWriter};
 
-use super::batch::{BatchResult, Changes, LeaseChange};
+use super::batch::{BatchChanges, BatchResult, LeaseChange};
 use super::persist::Durable;
 use super::propose::{
-    ClusterChange, Command, Outcome, Proposal, ProposalError, Unanswered, WriteRequest,
+    ApplyOutcome, ClusterChange, ProposalError, Unanswered, WriteCommand, WriteProposal,
+    WriteRequest,
 };
-use crate::server::cluster::members::{Cluster, ClusterRows};
-use crate::server::metrics::Tally;
+use crate::server::cluster::members::{AppliedCluster, ClusterRows};
+use crate::server::metrics::ApplyTally;
 use crate::server::read;
 use crate::server::state::State;
 
-/// The settings of an [`Applier`].
+/// The settings of an [`EntryApplier`].
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct ApplyOptions {
     /// The etcd release whose format the data directory uses.
@@ -37,10 +38,10 @@ pub(crate) struct ApplyOptions {
 
 /// The state machine that applies WAL entries.
 #[derive(Debug)]
-pub struct Applier {
-    pub(crate) writer: Writer,
+pub struct EntryApplier {
+    pub(crate) writer: StoreWriter,
     pub(crate) alarms: Alarms,
-    pub(crate) cluster: Cluster,
+    pub(crate) cluster: AppliedCluster,
     pub(crate) auth: Arc<AuthState>,
     /// Whether `auth` differs from the published state.
     auth_changed: bool,
@@ -52,11 +53,11 @@ pub struct Applier {
     cluster_changed: bool,
 }
 
-impl Applier {
+impl EntryApplier {
     pub(crate) fn new(
-        writer: Writer,
+        writer: StoreWriter,
         alarms: Alarms,
-        cluster: Cluster,
+        cluster: AppliedCluster,
         options: ApplyOptions,
     ) -> Self {
         Self {
@@ -74,11 +75,11 @@ impl Applier {
     }
 
     /// Returns the store's writer, which has the latest keys and leases.
-    pub fn writer(&self) -> &Writer {
+    pub fn writer(&self) -> &StoreWriter {
         &self.writer
     }
 
-    pub(crate) fn cluster(&self) -> &Cluster {
+    pub(crate) fn cluster(&self) -> &AppliedCluster {
         &self.cluster
     }
 
@@ -96,18 +97,18 @@ impl Applier {
         let term = batch.term();
         let proposals = batch.into_proposals();
         let mut outcomes = Vec::with_capacity(proposals.len());
-        let mut tally = Tally::default();
+        let mut tally = ApplyTally::default();
         let mut denied = Vec::new();
-        for (index, Proposal { command, identity, waiter, .. }) in (first..).zip(proposals) {
+        for (index, WriteProposal { command, identity, waiter, .. }) in (first..).zip(proposals) {
             let lease_keys = match &command {
-                Command::Request(WriteRequest::LeaseRevoke(revoke)) => {
+                WriteCommand::Request(WriteRequest::LeaseRevoke(revoke)) => {
                     self.writer.leases().get(revoke.id).map_or(0, |lease| lease.keys.len())
                 }
                 _ => 0,
             };
             let outcome = self.apply(index, term, identity.as_ref(), &command, true)?;
             match &command {
-                Command::Request(request) => {
+                WriteCommand::Request(request) => {
                     tally.count(request, outcome.is_ok());
                     if let Ok(outcome) = &outcome {
                         state.counters.operations.applied(request, &outcome.applied, lease_keys);
@@ -116,7 +117,7 @@ impl Applier {
                         state.auth.renewals.invalidate(request.op());
                     }
                 }
-                Command::Auth(change) => {
+                WriteCommand::Auth(change) => {
                     tally.count_auth(change, outcome.is_ok());
                     if outcome.is_ok() {
                         log_auth_change(identity.as_ref(), change);
@@ -148,7 +149,7 @@ impl Applier {
     }
 
     /// Makes everything applied so far visible.
-    pub(crate) fn publish(&mut self, state: &State) -> Arc<Changes> {
+    pub(crate) fn publish(&mut self, state: &State) -> Arc<BatchChanges> {
         // Publish auth first, so that no reader can use a revoked permission on the new keys.
         if std::mem::take(&mut self.auth_changed) {
             state.auth.publish(&self.auth);
@@ -158,7 +159,7 @@ impl Applier {
             state.publish(self.cluster.clone(), self.alarms.iter().collect());
         }
         state.set_applied(self.writer.applied().0);
-        Arc::new(Changes { view: self.writer.shared().view(), rows })
+        Arc::new(BatchChanges { view: self.writer.shared().view(), rows })
     }
 
     /// Applies an entry that the server generated during startup. The entry has no user.
@@ -168,7 +169,7 @@ impl Applier {
         term: u64,
         request: &WriteRequest,
         respond: bool,
-    ) -> Result<Result<Outcome, Unanswered>, store::Error> {
+    ) -> Result<Result<ApplyOutcome, Unanswered>, store::Error> {
         let outcome = self.apply(index, term, None, &request.clone().into(), respond)?;
         Ok(outcome.map_err(ProposalError::into_unanswered))
     }
@@ -179,18 +180,18 @@ impl Applier {
         &mut self,
         index: u64,
         term: u64,
-        who: Option<&Identity>,
-        command: &Command,
+        who: Option<&UserIdentity>,
+        command: &WriteCommand,
         respond: bool,
-    ) -> Result<Result<Outcome, ProposalError>, store::Error> {
+    ) -> Result<Result<ApplyOutcome, ProposalError>, store::Error> {
         let outcome = match command {
-            Command::Request(WriteRequest::Cluster(change)) => self.cluster_change(change),
-            Command::Request(request) => self.request(who, request, respond),
-            Command::Auth(change) => self.auth_change(who, change),
+            WriteCommand::Request(WriteRequest::Cluster(change)) => self.cluster_change(change),
+            WriteCommand::Request(request) => self.request(who, request, respond),
+            WriteCommand::Auth(change) => self.auth_change(who, change),
         };
         self.writer.set_applied(index, term);
         match outcome {
-            Ok(applied) => Ok(Ok(Outcome { revision: self.writer.revision(), applied })),
+            Ok(applied) => Ok(Ok(ApplyOutcome { revision: self.writer.revision(), applied })),
             Err(ApplyError::Refused(refused)) => Ok(Err(refused.into())),
             Err(ApplyError::Denied(error)) => Ok(Err(ProposalError::Auth(error))),
             Err(ApplyError::Store(error)) => Err(error),
@@ -199,7 +200,7 @@ impl Applier {
 
     fn auth_change(
         &mut self,
-        who: Option<&Identity>,
+        who: Option<&UserIdentity>,
         change: &AuthChange,
     ) -> Result<Applied, ApplyError> {
         Arc::make_mut(&mut self.auth)
@@ -211,7 +212,7 @@ impl Applier {
 
     fn request(
         &mut self,
-        who: Option<&Identity>,
+        who: Option<&UserIdentity>,
         request: &WriteRequest,
         respond: bool,
     ) -> Result<Applied, ApplyError> {
@@ -236,7 +237,7 @@ impl Applier {
                 self.proposals
                     .push(crate::server::write::propose::no_space_alarm(self.options.member));
             }
-            return Err(Refusal::NoSpace.into());
+            return Err(ApplyRefusal::NoSpace.into());
         }
         Ok(applied)
     }
@@ -287,7 +288,7 @@ impl Applier {
     }
 }
 
-fn log_auth_change(who: Option<&Identity>, change: &AuthChange) {
+fn log_auth_change(who: Option<&UserIdentity>, change: &AuthChange) {
     let (user, role) = change.subjects();
     let by = who.map(|who| &*who.user);
     tracing::info!(request = change.name(), user, role, by, "applied an auth change");
@@ -299,17 +300,17 @@ enum ApplyError {
     Store(store::Error),
 }
 
-impl From<Refusal> for ApplyError {
-    fn from(refusal: Refusal) -> Self {
+impl From<ApplyRefusal> for ApplyError {
+    fn from(refusal: ApplyRefusal) -> Self {
         Self::Refused(refusal.into())
     }
 }
 
-impl From<Failure> for ApplyError {
-    fn from(failure: Failure) -> Self {
+impl From<ApplyFailure> for ApplyError {
+    fn from(failure: ApplyFailure) -> Self {
         match failure {
-            Failure::Refused(refusal) => refusal.into(),
-            Failure::Broken(error) => Self::Store(error),
+            ApplyFailure::Refused(refusal) => refusal.into(),
+            ApplyFailure::Broken(error) => Self::Store(error),
         }
     }
 }

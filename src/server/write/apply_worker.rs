@@ -13,13 +13,13 @@ use std::time::{Duration, Instant};
 use crate::format::schema::Version;
 use crate::store::{self, Background};
 
-use super::apply::Applier;
+use super::apply::EntryApplier;
 use super::persist::Durable;
-use super::propose::{ClusterChange, Proposal, WriteRequest};
+use super::propose::{ClusterChange, WriteProposal, WriteRequest};
 use crate::server::bootstrap::error::Error;
 use crate::server::cluster::downgrade;
-use crate::server::maintenance::snapshot::{Pending, Snapshots, Trigger};
-use crate::server::node::{ApplyMessage, Node, PersistMessage};
+use crate::server::maintenance::snapshot::{PendingSnapshot, Snapshots, Trigger};
+use crate::server::node::{ApplyMessage, PersistMessage, ServerNode};
 use crate::server::write::batch::BatchResult;
 
 /// The apply stage, until it stops or fails. Its lock is poisoned if a batch was applied in part.
@@ -72,8 +72,8 @@ impl SharedApplyStage {
 }
 
 pub(crate) struct ApplyStage {
-    pub(crate) node: Node,
-    pub(crate) applier: Applier,
+    pub(crate) node: ServerNode,
+    pub(crate) applier: EntryApplier,
     /// When the apply thread wakes up without a message.
     pub(crate) wake_at: Option<Instant>,
     pub(crate) background: Background,
@@ -92,7 +92,7 @@ pub(crate) struct ApplyStage {
 pub(crate) enum SnapshotStage {
     None,
     /// Waiting until the entries up to the snapshot's index are committed to the database.
-    Committing(Box<Pending>),
+    Committing(Box<PendingSnapshot>),
     Writing(JoinHandle<Result<Snapshots, Error>>),
 }
 
@@ -244,7 +244,7 @@ impl ApplyStage {
     /// Proposes a request on the server's own behalf, without waiting for its result.
     fn propose(&self, request: WriteRequest) {
         let state = &self.node.state;
-        let proposal = Proposal::new(request, state.next_id(), state.release, None);
+        let proposal = WriteProposal::new(request, state.next_id(), state.release, None);
         // Sending fails only if the persist thread has stopped.
         let _ = self.node.persist_tx.send(PersistMessage::Propose(proposal));
     }

@@ -2,15 +2,15 @@
 
 use std::sync::Arc;
 
-use super::propose::{Outcome, Unanswered, Waiter, WriteRequest};
-use crate::server::metrics::Tally;
-use crate::store::{PublishedRows, View};
+use super::propose::{ApplyOutcome, Unanswered, Waiter, WriteRequest};
+use crate::server::metrics::ApplyTally;
+use crate::store::{PublishedRows, StoreView};
 
 /// The changes that one batch made to the key space.
 #[derive(Debug)]
-pub struct Changes {
+pub struct BatchChanges {
     /// The state right after the batch.
-    pub view: Arc<View>,
+    pub view: Arc<StoreView>,
     /// The rows that the batch added, in revision order.
     pub rows: PublishedRows,
 }
@@ -37,13 +37,13 @@ pub enum LeaseChange {
 /// The results of a batch, before they are delivered to clients.
 #[derive(Debug)]
 pub struct BatchResult {
-    pub changes: Arc<Changes>,
-    pub outcomes: Vec<(Waiter, Result<Outcome, Unanswered>)>,
+    pub changes: Arc<BatchChanges>,
+    pub outcomes: Vec<(Waiter, Result<ApplyOutcome, Unanswered>)>,
     pub leases: Vec<LeaseChange>,
     /// NOSPACE alarm requests that the server should propose next.
     pub proposals: Vec<WriteRequest>,
     /// The number of entries by request type and success.
-    pub tally: Tally,
+    pub tally: ApplyTally,
     /// The compacted revision just before the batch's last compaction, or -1 if the store had never
     /// been compacted. `None` if the batch had no compaction.
     pub compacted_before: Option<i64>,

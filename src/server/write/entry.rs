@@ -6,11 +6,11 @@
 
 use crate::format::schema::{MemberChange, Version};
 use crate::format::snap::Attributes;
-use crate::format::wal::{ConfChange, Entry, EntryKind, Payload, PayloadError};
+use crate::format::wal::{ConfChange, Entry, EntryKind, EntryPayload, PayloadError};
 use crate::pb::etcdserverpb::{InternalRaftRequest, Request};
-use crate::store::auth::{AuthChange, Identity};
+use crate::store::auth::{AuthChange, UserIdentity};
 
-use super::propose::{ClusterChange, Command, Conf, WriteRequest};
+use super::propose::{ClusterChange, Conf, WriteCommand, WriteRequest};
 
 /// Why the server cannot apply a WAL entry.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
@@ -50,11 +50,13 @@ pub(crate) fn conf(entry: &Entry<'_>) -> Result<Option<Conf>, UnsupportedEntry> 
     Ok(Some(Conf { id: change.id, kind: change.kind, node: change.node_id, member, promote }))
 }
 
-pub(crate) fn decode(entry: &Entry<'_>) -> Result<(Option<Identity>, Command), UnsupportedEntry> {
-    let request = match Payload::decode(entry) {
-        Ok(Payload::V3(request)) => return decode_request(request),
-        Ok(Payload::V2(request)) => v2(&request)?,
-        Ok(Payload::Empty | Payload::ConfChange) => {
+pub(crate) fn decode(
+    entry: &Entry<'_>,
+) -> Result<(Option<UserIdentity>, WriteCommand), UnsupportedEntry> {
+    let request = match EntryPayload::decode(entry) {
+        Ok(EntryPayload::V3(request)) => return decode_request(request),
+        Ok(EntryPayload::V2(request)) => v2(&request)?,
+        Ok(EntryPayload::Empty | EntryPayload::ConfChange) => {
             cluster(conf(entry)?.map_or(ClusterChange::Nothing, ClusterChange::Conf))
         }
         Err(PayloadError::Decode(error)) => return Err(undecodable(error)),
@@ -70,10 +72,10 @@ pub(crate) fn decode(entry: &Entry<'_>) -> Result<(Option<Identity>, Command), U
 
 pub(crate) fn decode_request(
     mut request: InternalRaftRequest,
-) -> Result<(Option<Identity>, Command), UnsupportedEntry> {
-    let identity = Identity::from_header(request.header.as_ref());
+) -> Result<(Option<UserIdentity>, WriteCommand), UnsupportedEntry> {
+    let identity = UserIdentity::from_header(request.header.as_ref());
     let command = match AuthChange::take_from(&mut request) {
-        Some(change) => Command::Auth(Box::new(change)),
+        Some(change) => WriteCommand::Auth(Box::new(change)),
         None => v3(request)?.into(),
     };
     Ok((identity, command))
@@ -81,7 +83,7 @@ pub(crate) fn decode_request(
 
 pub(crate) fn cluster_change(entry: &Entry<'_>) -> Result<Option<ClusterChange>, UnsupportedEntry> {
     Ok(match decode(entry)? {
-        (_, Command::Request(WriteRequest::Cluster(change))) => Some(*change),
+        (_, WriteCommand::Request(WriteRequest::Cluster(change))) => Some(*change),
         _ => None,
     })
 }
@@ -157,7 +159,7 @@ fn v2(request: &Request) -> Result<WriteRequest, UnsupportedEntry> {
 }
 
 pub(crate) fn version(entry: &Entry<'_>) -> Option<Version> {
-    Version::parse(Payload::decode(entry).ok()?.cluster_version()?)
+    Version::parse(EntryPayload::decode(entry).ok()?.cluster_version()?)
 }
 
 #[cfg(test)]
@@ -173,7 +175,7 @@ mod tests {
     fn read(kind: EntryKind, data: &[u8]) -> Result<WriteRequest, UnsupportedEntry> {
         let data = Some(data).filter(|data| !data.is_empty());
         match decode(&Entry { kind, term: 2, index: 3, data })? {
-            (None, Command::Request(request)) => Ok(request),
+            (None, WriteCommand::Request(request)) => Ok(request),
             other => panic!("{other:?}"),
         }
     }

@@ -10,10 +10,10 @@
 
 use std::time::Duration;
 
-use crate::format::wal::{Appender, Batch, Encoder, Entry, SnapshotRecord, WriteError};
+use crate::format::wal::{Appender, Encoder, Entry, FrameBatch, SnapshotRecord, WriteError};
 use crate::pb::raftpb::HardState;
 
-use super::propose::Proposal;
+use super::propose::WriteProposal;
 
 /// A batch of entries that has been written and fsynced.
 ///
@@ -22,7 +22,7 @@ use super::propose::Proposal;
 pub(crate) struct Durable {
     first: u64,
     term: u64,
-    proposals: Vec<Proposal>,
+    proposals: Vec<WriteProposal>,
 }
 
 impl Durable {
@@ -30,7 +30,7 @@ impl Durable {
         self.first
     }
 
-    pub(crate) fn proposals(&self) -> &[Proposal] {
+    pub(crate) fn proposals(&self) -> &[WriteProposal] {
         &self.proposals
     }
 
@@ -38,7 +38,7 @@ impl Durable {
         self.term
     }
 
-    pub(crate) fn into_proposals(self) -> Vec<Proposal> {
+    pub(crate) fn into_proposals(self) -> Vec<WriteProposal> {
         self.proposals
     }
 }
@@ -48,7 +48,7 @@ impl Durable {
 pub struct Persister {
     encoder: Encoder,
     appender: Appender,
-    batch: Batch,
+    batch: FrameBatch,
     member: u64,
     term: u64,
 }
@@ -56,7 +56,7 @@ pub struct Persister {
 impl Persister {
     /// Continues an open WAL as the leader of `term`.
     pub(crate) fn new(encoder: Encoder, appender: Appender, member: u64, term: u64) -> Self {
-        Self { encoder, appender, batch: Batch::new(), member, term }
+        Self { encoder, appender, batch: FrameBatch::new(), member, term }
     }
 
     /// Returns the index of the last durable entry.
@@ -77,7 +77,7 @@ impl Persister {
     }
 
     /// Writes and fsyncs a batch.
-    pub(crate) fn step(&mut self, proposals: Vec<Proposal>) -> Result<Durable, WriteError> {
+    pub(crate) fn step(&mut self, proposals: Vec<WriteProposal>) -> Result<Durable, WriteError> {
         let term = self.term;
         let first = self.encoder.last_index() + 1;
         let last = self.encoder.last_index() + proposals.len() as u64;

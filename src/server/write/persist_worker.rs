@@ -6,12 +6,12 @@ use std::sync::mpsc::{self, Receiver, Sender, SyncSender};
 
 use crate::format::wal::{EntryKind, SnapshotRecord, WriteError};
 
-use super::apply::Applier;
+use super::apply::EntryApplier;
 use super::apply_worker::SharedApplyStage;
 use super::persist::{Durable, Persister};
-use super::propose::{Proposal, Waiter};
+use super::propose::{Waiter, WriteProposal};
 use crate::server::maintenance::snapshot::Purge;
-use crate::server::node::{ApplyMessage, Node, PersistMessage};
+use crate::server::node::{ApplyMessage, PersistMessage, ServerNode};
 
 /// A batch is closed when it reaches either of these limits.
 const MAX_BATCH_ENTRIES: usize = 8192;
@@ -21,7 +21,7 @@ const MAX_BATCH_BYTES: usize = 16 << 20;
 const MAX_INLINE_ENTRIES: usize = 16;
 
 pub(crate) struct PersistThread {
-    pub(crate) node: Node,
+    pub(crate) node: ServerNode,
     pub(crate) persister: Persister,
     pub(crate) persist_rx: Receiver<PersistMessage>,
     pub(crate) apply: Arc<SharedApplyStage>,
@@ -161,7 +161,7 @@ impl PersistThread {
     /// Waits until every durable entry is applied.
     fn await_applied(&self) {
         let (reply, answer) = mpsc::sync_channel(1);
-        let query = Box::new(move |_: &mut Applier| reply.send(()).unwrap_or_default());
+        let query = Box::new(move |_: &mut EntryApplier| reply.send(()).unwrap_or_default());
         if self.apply_tx.send(ApplyMessage::Query(query)).is_ok() {
             // This fails only if the apply thread stopped, which the next batch's send detects.
             let _ = answer.recv();
@@ -169,7 +169,7 @@ impl PersistThread {
     }
 
     /// Drops a batch because the cluster has no leader. As in etcd, the callers time out.
-    fn abandon(&mut self, batch: Vec<Proposal>) {
+    fn abandon(&mut self, batch: Vec<WriteProposal>) {
         self.node.state.pending_proposals.fetch_sub(
             batch.iter().filter(|proposal| proposal.waiter.is_some()).count(),
             Ordering::Relaxed,

@@ -21,8 +21,8 @@ use crate::pb::membershippb::{
 };
 use crate::pb::redact::debug_only;
 use crate::pb::write::{self, Release};
-use crate::store::auth::{AuthChange, AuthError, Identity};
-use crate::store::{Applied, Op, Refusal};
+use crate::store::auth::{AuthChange, AuthError, UserIdentity};
+use crate::store::{Applied, ApplyRefusal, RequestOperation};
 
 /// A request that can be written to the WAL. It has not necessarily been validated.
 ///
@@ -35,7 +35,7 @@ pub enum WriteRequest {
     /// A transaction that may write. Read-only transactions run on a view instead.
     Txn(Box<TxnRequest>),
     Compact(CompactionRequest),
-    /// A grant whose ID is already chosen. See [`crate::server::Node::lease_id`].
+    /// A grant whose ID is already chosen. See [`crate::server::ServerNode::lease_id`].
     LeaseGrant(LeaseGrantRequest),
     LeaseRevoke(LeaseRevokeRequest),
     LeaseCheckpoint(LeaseCheckpointRequest),
@@ -108,17 +108,17 @@ impl WriteRequest {
     }
 
     /// Returns the operation on the key space.
-    pub(crate) fn op(&self) -> Op<'_> {
+    pub(crate) fn op(&self) -> RequestOperation<'_> {
         match self {
-            Self::Put(put) => Op::Put(put),
-            Self::DeleteRange(delete) => Op::DeleteRange(delete),
-            Self::Txn(txn) => Op::Txn(txn),
-            Self::Compact(compact) => Op::Compact(compact),
-            Self::LeaseGrant(grant) => Op::LeaseGrant(grant),
-            Self::LeaseRevoke(revoke) => Op::LeaseRevoke(revoke),
-            Self::LeaseCheckpoint(checkpoint) => Op::LeaseCheckpoint(checkpoint),
-            Self::Alarm(alarm) => Op::Alarm(alarm),
-            Self::Cluster(_) => Op::Elsewhere,
+            Self::Put(put) => RequestOperation::Put(put),
+            Self::DeleteRange(delete) => RequestOperation::DeleteRange(delete),
+            Self::Txn(txn) => RequestOperation::Txn(txn),
+            Self::Compact(compact) => RequestOperation::Compact(compact),
+            Self::LeaseGrant(grant) => RequestOperation::LeaseGrant(grant),
+            Self::LeaseRevoke(revoke) => RequestOperation::LeaseRevoke(revoke),
+            Self::LeaseCheckpoint(checkpoint) => RequestOperation::LeaseCheckpoint(checkpoint),
+            Self::Alarm(alarm) => RequestOperation::Alarm(alarm),
+            Self::Cluster(_) => RequestOperation::Elsewhere,
         }
     }
 
@@ -142,7 +142,7 @@ impl WriteRequest {
         self.encode_as(None, id, release)
     }
 
-    fn encode_as(&self, identity: Option<&Identity>, id: u64, release: Release) -> Vec<u8> {
+    fn encode_as(&self, identity: Option<&UserIdentity>, id: u64, release: Release) -> Vec<u8> {
         match self {
             Self::Put(put) => encode_request(4, put, id, identity),
             Self::DeleteRange(delete) => encode_request(5, delete, id, identity),
@@ -159,18 +159,18 @@ impl WriteRequest {
 
 /// The decoded content of a WAL entry.
 #[derive(Debug)]
-pub(crate) enum Command {
+pub(crate) enum WriteCommand {
     Request(WriteRequest),
     Auth(Box<AuthChange>),
 }
 
-impl From<WriteRequest> for Command {
+impl From<WriteRequest> for WriteCommand {
     fn from(request: WriteRequest) -> Self {
         Self::Request(request)
     }
 }
 
-impl Command {
+impl WriteCommand {
     pub(crate) fn kind(&self) -> EntryKind {
         match self {
             Self::Request(request) => request.kind(),
@@ -178,7 +178,7 @@ impl Command {
         }
     }
 
-    fn encode(&self, identity: Option<&Identity>, id: u64, release: Release) -> Vec<u8> {
+    fn encode(&self, identity: Option<&UserIdentity>, id: u64, release: Release) -> Vec<u8> {
         match self {
             Self::Request(request) => request.encode_as(identity, id, release),
             Self::Auth(change) => {
@@ -214,7 +214,7 @@ fn encode_request(
     number: u32,
     request: &impl Message,
     id: u64,
-    identity: Option<&Identity>,
+    identity: Option<&UserIdentity>,
 ) -> Vec<u8> {
     let length = request.encoded_len();
     let user_length = identity.map_or(0, |identity| identity.user.len());
@@ -225,7 +225,7 @@ fn encode_request(
     out
 }
 
-fn write_header(out: &mut Vec<u8>, id: u64, identity: Option<&Identity>) {
+fn write_header(out: &mut Vec<u8>, id: u64, identity: Option<&UserIdentity>) {
     let (username, auth_revision) =
         identity.map(|who| (String::from(&*who.user), who.revision)).unwrap_or_default();
     let header = RequestHeader { id, username, auth_revision };
@@ -312,7 +312,7 @@ fn v2_put(id: u64, path: &str, value: &str) -> Vec<u8> {
 
 /// The result of applying an entry.
 #[derive(Debug)]
-pub struct Outcome {
+pub struct ApplyOutcome {
     /// The store's revision after the entry, for the response header.
     pub revision: i64,
     /// The response. The handler must set the outer header. Nested headers are already set.
@@ -325,7 +325,7 @@ pub enum Unanswered {
     /// The store rejected the request, and nothing changed. The exception is a write that is found
     /// to exceed the quota only at apply time: as in etcd, it takes effect but returns NOSPACE.
     #[error(transparent)]
-    Refused(#[from] Refusal),
+    Refused(#[from] ApplyRefusal),
     /// The encoded request exceeds `--max-request-bytes`.
     #[error("{}", errors::REQUEST_TOO_LARGE)]
     TooLarge,
@@ -344,7 +344,7 @@ pub enum Unanswered {
     Stopped,
     /// A membership change was rejected.
     #[error(transparent)]
-    Members(#[from] crate::server::cluster::members::Refused),
+    Members(#[from] crate::server::cluster::members::MembershipRefused),
 }
 
 /// Why a proposal failed, including auth errors. The public [`Unanswered`] has no variant for them.
@@ -377,12 +377,12 @@ impl ProposalError {
 #[derive(Debug)]
 pub struct Waiter {
     pub(crate) runtime: Option<usize>,
-    pub(crate) reply: oneshot::Sender<Result<Outcome, ProposalError>>,
+    pub(crate) reply: oneshot::Sender<Result<ApplyOutcome, ProposalError>>,
 }
 
 impl Waiter {
     /// Sends the outcome. It is discarded if the caller has stopped waiting.
-    pub(crate) fn complete(self, outcome: Result<Outcome, Unanswered>) {
+    pub(crate) fn complete(self, outcome: Result<ApplyOutcome, Unanswered>) {
         let _ = self.reply.send(outcome.map_err(ProposalError::from));
     }
 
@@ -392,9 +392,9 @@ impl Waiter {
 }
 
 /// A command that is encoded and ready for the WAL.
-pub struct Proposal {
-    pub(crate) command: Command,
-    pub(crate) identity: Option<Identity>,
+pub struct WriteProposal {
+    pub(crate) command: WriteCommand,
+    pub(crate) identity: Option<UserIdentity>,
     /// The data of the WAL entry.
     pub(crate) data: Vec<u8>,
     /// `None` if no caller waits for the outcome.
@@ -402,16 +402,16 @@ pub struct Proposal {
 }
 
 // The encoded entry can hold a password hash.
-debug_only!(Proposal: command, identity);
+debug_only!(WriteProposal: command, identity);
 
-impl Proposal {
+impl WriteProposal {
     pub fn new(request: WriteRequest, id: u64, release: Release, waiter: Option<Waiter>) -> Self {
         Self::new_as(None, request.into(), id, release, waiter)
     }
 
     pub(crate) fn new_as(
-        identity: Option<Identity>,
-        command: Command,
+        identity: Option<UserIdentity>,
+        command: WriteCommand,
         id: u64,
         release: Release,
         waiter: Option<Waiter>,

@@ -11,8 +11,8 @@ use crate::store::{self, Background};
 use super::apply_worker::{ApplyStage, SharedApplyStage, SnapshotStage};
 use super::persist_worker::PersistThread;
 use crate::server::bootstrap::error::Error;
-use crate::server::bootstrap::start::Parts;
-use crate::server::node::{ApplyMessage, Node, PersistMessage};
+use crate::server::bootstrap::start::ServerParts;
+use crate::server::node::{ApplyMessage, PersistMessage, ServerNode};
 use crate::server::state::RunState;
 use crate::server::sync::lock;
 
@@ -21,15 +21,15 @@ const MAX_QUEUED_BATCHES: usize = 4;
 
 /// The running threads of the write path.
 #[derive(Debug)]
-pub struct Running {
-    node: Node,
+pub struct WriteThreads {
+    node: ServerNode,
     persist: JoinHandle<()>,
     apply: JoinHandle<()>,
 }
 
-impl Parts {
+impl ServerParts {
     /// Starts the commit, apply and persist threads.
-    pub fn run(self, storage: Arc<dyn Storage>) -> Result<(Node, Running), Error> {
+    pub fn run(self, storage: Arc<dyn Storage>) -> Result<(ServerNode, WriteThreads), Error> {
         let Self { state, persister, applier, committer, snapshots } = self;
         let shared = Arc::clone(&state);
         let failed = move |error: &store::Error| shared.fail(&error.to_string());
@@ -38,7 +38,7 @@ impl Parts {
         let (persist_tx, persist_rx) = mpsc::channel();
         let (apply_tx, apply_rx) = mpsc::channel();
         let (in_flight_tx, in_flight_rx) = mpsc::sync_channel(MAX_QUEUED_BATCHES);
-        let node = Node {
+        let node = ServerNode {
             state,
             persist_tx,
             apply_tx: apply_tx.clone(),
@@ -68,13 +68,13 @@ impl Parts {
         };
         let apply = spawn_stage(&node, "apply", move || apply.run(&apply_rx, &in_flight_rx))?;
         let persist = spawn_stage(&node, "persist", move || persist.run())?;
-        Ok((node.clone(), Running { node, persist, apply }))
+        Ok((node.clone(), WriteThreads { node, persist, apply }))
     }
 }
 
 /// Starts a thread. If it panics, the server fails.
 fn spawn_stage(
-    node: &Node,
+    node: &ServerNode,
     name: &'static str,
     run: impl FnOnce() + Send + 'static,
 ) -> Result<JoinHandle<()>, Error> {
@@ -91,7 +91,7 @@ fn spawn_stage(
     thread.spawn(run).map_err(|source| Error::Thread { name, source })
 }
 
-impl Running {
+impl WriteThreads {
     /// Stops the threads after every queued proposal is written, applied, answered and committed.
     /// Fails if the server had already failed, or fails during shutdown.
     pub fn stop(self) -> Result<(), Error> {

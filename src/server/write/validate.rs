@@ -2,13 +2,14 @@
 //!
 //! The checks run in etcd's order, because the client sees only the first failure.
 //!
-//! Only this module constructs [`Validated`]. `Node::write_for` and `Node::enqueue_for` require it.
-//! `Node::propose` skips validation, so use it only for the server's own requests.
+//! Only this module constructs [`Validated`]. `ServerNode::write_for` and `ServerNode::enqueue_for`
+//! require it.
+//! `ServerNode::propose` skips validation, so use it only for the server's own requests.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::{Bound, Deref};
 
-use super::propose::{Command, WriteRequest};
+use super::propose::{WriteCommand, WriteRequest};
 use crate::pb::etcdserverpb::alarm_request::AlarmAction;
 use crate::pb::etcdserverpb::range_request::{SortOrder, SortTarget};
 use crate::pb::etcdserverpb::request_op::Request;
@@ -24,7 +25,7 @@ use crate::store::auth::AuthChange;
 
 /// A request that has passed this module's checks. Size, quota and permissions are separate checks.
 #[derive(Debug)]
-pub(crate) struct Validated<T = Command>(T);
+pub(crate) struct Validated<T = WriteCommand>(T);
 
 impl<T> Deref for Validated<T> {
     type Target = T;
@@ -35,7 +36,7 @@ impl<T> Deref for Validated<T> {
 }
 
 impl Validated {
-    pub(crate) fn into_command(self) -> Command {
+    pub(crate) fn into_command(self) -> WriteCommand {
         self.0
     }
 }
@@ -137,7 +138,7 @@ pub(crate) fn alarm(request: AlarmRequest, release: Release) -> Result<Option<Va
 /// Rejects a user or role name that is too long to store. etcd would crash replaying the entry.
 pub(crate) fn auth_change(change: AuthChange) -> Result<Validated, Refused> {
     change.check_names()?;
-    Ok(Validated(Command::Auth(Box::new(change))))
+    Ok(Validated(WriteCommand::Auth(Box::new(change))))
 }
 
 pub(crate) fn txn(request: TxnRequest, max_ops: usize) -> Result<Validated<TxnRequest>, Refused> {

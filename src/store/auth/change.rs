@@ -11,12 +11,12 @@ use prost::Message;
 
 use super::error::AuthError;
 use super::password::{DEFAULT_BCRYPT_COST, hash_password};
-use super::permission_check::Identity;
+use super::permission_check::UserIdentity;
 use super::state::{Account, AuthState, ROOT};
 use crate::format::schema::{Bucket, keys};
 use crate::pb::authpb::{Permission, Role, User};
 use crate::pb::etcdserverpb::{self as pb, InternalRaftRequest};
-use crate::store::{KeyRange, Writer};
+use crate::store::{KeyRange, StoreWriter};
 
 /// User and role names are database keys, so bbolt's maximum key size applies.
 pub(crate) const MAX_NAME_BYTES: usize = 32_768;
@@ -110,9 +110,9 @@ impl AuthState {
     /// Applies `change` on behalf of `who` and queues the changed rows in `writer`.
     pub(crate) fn apply(
         &mut self,
-        who: Option<&Identity>,
+        who: Option<&UserIdentity>,
         change: &AuthChange,
-        writer: &mut Writer,
+        writer: &mut StoreWriter,
     ) -> Result<(), AuthError> {
         self.edit(who, change, Some(writer))
     }
@@ -120,7 +120,7 @@ impl AuthState {
     /// Like [`Self::apply`], for a state that has no database.
     pub(crate) fn apply_in_memory(
         &mut self,
-        who: Option<&Identity>,
+        who: Option<&UserIdentity>,
         change: &AuthChange,
     ) -> Result<(), AuthError> {
         self.edit(who, change, None)
@@ -128,9 +128,9 @@ impl AuthState {
 
     fn edit(
         &mut self,
-        who: Option<&Identity>,
+        who: Option<&UserIdentity>,
         change: &AuthChange,
-        writer: Option<&mut Writer>,
+        writer: Option<&mut StoreWriter>,
     ) -> Result<(), AuthError> {
         self.check_admin(who)?;
         change.check_names()?;
@@ -157,7 +157,7 @@ impl AuthState {
 /// Applies each change to both the in-memory state and the database rows.
 struct Edit<'a> {
     state: &'a mut AuthState,
-    writer: Option<&'a mut Writer>,
+    writer: Option<&'a mut StoreWriter>,
 }
 
 impl Edit<'_> {

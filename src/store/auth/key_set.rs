@@ -7,7 +7,7 @@ use crate::store::{End, KeyRange};
 
 /// A set of keys, stored as sorted intervals that neither overlap nor touch.
 #[derive(Debug, Default)]
-pub(crate) struct KeySet(Vec<Interval>);
+pub(crate) struct KeyIntervals(Vec<Interval>);
 
 #[derive(Debug)]
 struct Interval {
@@ -35,7 +35,7 @@ impl Interval {
     }
 }
 
-impl<'a> FromIterator<KeyRange<'a>> for KeySet {
+impl<'a> FromIterator<KeyRange<'a>> for KeyIntervals {
     fn from_iter<I: IntoIterator<Item = KeyRange<'a>>>(ranges: I) -> Self {
         let mut intervals: Vec<_> = ranges.into_iter().map(Interval::new).collect();
         // Old etcd releases stored inverted ranges and empty keys. Neither grants anything.
@@ -54,7 +54,7 @@ impl<'a> FromIterator<KeyRange<'a>> for KeySet {
     }
 }
 
-impl KeySet {
+impl KeyIntervals {
     fn interval_of(&self, key: &[u8]) -> Option<&Interval> {
         let after = self.0.partition_point(|interval| interval.start.as_slice() <= key);
         self.0[..after].last().filter(|interval| interval.ends_after(key))
@@ -110,7 +110,7 @@ mod tests {
         ) {
             let granted = || granted.iter().map(|(start, end)| KeyRange::new(start, end));
             let permitted = |key: &[u8]| granted().any(|range| range.holds(key));
-            let set: KeySet = granted().collect();
+            let set: KeyIntervals = granted().collect();
             let wanted = KeyRange::new(&start, &end);
             let all = universe().all(|key| !wanted.holds(&key) || permitted(&key));
             prop_assert_eq!(set.covers(wanted), all && permitted(&start));

@@ -9,12 +9,12 @@ use std::fmt;
 use bytes::Bytes;
 
 use super::change::{AuthChange, is_valid_range};
-use super::permission_check::{Access, Identity, TxnChecks};
+use super::permission_check::{KeyAccess, TxnChecks, UserIdentity};
 use super::state::AuthState;
 use crate::base::release::patches;
 use crate::format::schema::Version;
 use crate::pb::etcdserverpb::{InternalRaftRequest, TxnRequest};
-use crate::store::{End, Leases, Op};
+use crate::store::{End, RequestOperation, StoreLeases};
 
 /// The part of a request ID that holds the top 24 bits of etcd's 40-bit start timestamp.
 const ID_TIME_BITS: u64 = 0xff_ffff << 24;
@@ -39,7 +39,7 @@ pub(crate) fn is_from_ekd(request: &InternalRaftRequest) -> bool {
 
 /// The result of [`AuthState::check_logged`].
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) enum Verdict {
+pub(crate) enum AuthVerdict {
     Allowed,
     Denied,
     /// Some patch releases of the cluster version allow the request, and others deny it.
@@ -176,28 +176,28 @@ impl AuthState {
         &self,
         version: Option<&Version>,
         request: &InternalRaftRequest,
-        leases: Option<&Leases>,
-    ) -> Verdict {
-        let identity = Identity::from_header(request.header.as_ref());
+        leases: Option<&StoreLeases>,
+    ) -> AuthVerdict {
+        let identity = UserIdentity::from_header(request.header.as_ref());
         let who = identity.as_ref();
-        let op = Op::of(request);
+        let op = RequestOperation::of(request);
         let mut allowed = if AuthChange::is_in(request) {
             self.check_admin(who).is_ok()
         } else {
             self.check_op(who, op, leases).is_ok()
         };
         let changed = match (op, &request.auth_role_grant_permission) {
-            (Op::Txn(txn), _) if !allowed => {
+            (RequestOperation::Txn(txn), _) if !allowed => {
                 [(TxnChecks::Nested, Rule::TxnPutOptions), (TxnChecks::TopLevel, Rule::NestedTxn)]
                     .into_iter()
                     .find(|(checks, _)| self.check_txn(who, txn, leases, *checks).is_ok())
                     .map(|(_, rule)| (rule, written_keys(txn).join(", ")))
                     .filter(|(_, keys)| !keys.is_empty())
             }
-            (Op::LeaseRevoke(revoke), _) if allowed => {
+            (RequestOperation::LeaseRevoke(revoke), _) if allowed => {
                 if let Some(lease) = leases.and_then(|leases| leases.get(revoke.id))
                     && !lease.keys.is_empty()
-                    && self.check_keys(who, Access::Write, |_| true).is_err()
+                    && self.check_keys(who, KeyAccess::Write, |_| true).is_err()
                 {
                     Some((Rule::OutdatedRoot, format!("the keys of lease {:x}", lease.id)))
                 } else {
@@ -220,11 +220,11 @@ impl AuthState {
             && !is_from_ekd(request)
         {
             let user = who.map(|who| who.user.to_string()).unwrap_or_default();
-            Verdict::DependsOnPatch(PatchDoubt { rule, release: (minor, patch), user, subject })
+            AuthVerdict::DependsOnPatch(PatchDoubt { rule, release: (minor, patch), user, subject })
         } else if allowed {
-            Verdict::Allowed
+            AuthVerdict::Allowed
         } else {
-            Verdict::Denied
+            AuthVerdict::Denied
         }
     }
 }
@@ -233,9 +233,9 @@ impl AuthState {
 fn written_keys(txn: &TxnRequest) -> Vec<String> {
     let quote = |key: &[u8]| format!("\"{}\"", key.escape_ascii());
     let mut keys = Vec::new();
-    Op::Txn(txn).each_write(&mut |write| match write {
-        Op::Put(put) => keys.push(quote(&put.key)),
-        Op::DeleteRange(delete) => {
+    RequestOperation::Txn(txn).each_write(&mut |write| match write {
+        RequestOperation::Put(put) => keys.push(quote(&put.key)),
+        RequestOperation::DeleteRange(delete) => {
             let start = quote(&delete.key);
             keys.push(match delete.range().end {
                 End::One => start,

@@ -19,10 +19,10 @@ mod state;
 pub(crate) use change::{AuthChange, MAX_NAME_BYTES};
 pub(crate) use error::AuthError;
 pub(crate) use grant_order::GrantOrder;
-pub(crate) use key_set::KeySet;
-pub(crate) use logged::{Ambiguity, Verdict, is_from_ekd, mark_request_id};
+pub(crate) use key_set::KeyIntervals;
+pub(crate) use logged::{Ambiguity, AuthVerdict, is_from_ekd, mark_request_id};
 pub(crate) use password::{
     DEFAULT_BCRYPT_COST, MAX_PASSWORD_BYTES, hash_password, verify_password,
 };
-pub(crate) use permission_check::{Access, Identity};
+pub(crate) use permission_check::{KeyAccess, UserIdentity};
 pub(crate) use state::{AuthState, ROOT};

@@ -3,21 +3,21 @@
 use std::sync::Arc;
 
 use super::error::AuthError;
-use super::key_set::KeySet;
+use super::key_set::KeyIntervals;
 use super::state::{AuthState, ROOT};
 use crate::pb::etcdserverpb::request_op::Request;
 use crate::pb::etcdserverpb::{DeleteRangeRequest, PutRequest, RequestHeader, TxnRequest};
-use crate::store::{KeyRange, Lease, Leases, Op};
+use crate::store::{KeyRange, Lease, RequestOperation, StoreLeases};
 
 /// The user behind a request, as the header of its WAL entry records it.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) struct Identity {
+pub(crate) struct UserIdentity {
     pub(crate) user: Arc<str>,
     /// The auth revision at which the user was authenticated.
     pub(crate) revision: u64,
 }
 
-impl Identity {
+impl UserIdentity {
     /// Returns `None` for an anonymous request.
     pub(crate) fn from_header(header: Option<&RequestHeader>) -> Option<Self> {
         let RequestHeader { username, auth_revision, .. } = header?;
@@ -29,7 +29,7 @@ impl Identity {
 }
 
 #[derive(Debug, Clone, Copy)]
-pub(crate) enum Access {
+pub(crate) enum KeyAccess {
     Read,
     Write,
 }
@@ -47,7 +47,7 @@ pub(super) enum TxnChecks {
 
 impl AuthState {
     /// Requires the root role. As in etcd, the identity's auth revision does not matter.
-    pub(crate) fn check_admin(&self, who: Option<&Identity>) -> Result<(), AuthError> {
+    pub(crate) fn check_admin(&self, who: Option<&UserIdentity>) -> Result<(), AuthError> {
         if !self.enabled {
             return Ok(());
         }
@@ -58,8 +58,8 @@ impl AuthState {
     /// Requires `access` to every key in `range`.
     pub(crate) fn check_range(
         &self,
-        who: Option<&Identity>,
-        access: Access,
+        who: Option<&UserIdentity>,
+        access: KeyAccess,
         range: KeyRange<'_>,
     ) -> Result<(), AuthError> {
         self.check_keys(who, access, |permitted| permitted.covers(range))
@@ -68,8 +68,8 @@ impl AuthState {
     /// Requires `access` to every key attached to `lease`.
     pub(crate) fn check_lease(
         &self,
-        who: Option<&Identity>,
-        access: Access,
+        who: Option<&UserIdentity>,
+        access: KeyAccess,
         lease: Option<&Lease>,
     ) -> Result<(), AuthError> {
         match lease {
@@ -83,71 +83,75 @@ impl AuthState {
     /// Checks an operation on the key space. Without `leases`, the checks on leases are skipped.
     pub(crate) fn check_op(
         &self,
-        who: Option<&Identity>,
-        op: Op<'_>,
-        leases: Option<&Leases>,
+        who: Option<&UserIdentity>,
+        op: RequestOperation<'_>,
+        leases: Option<&StoreLeases>,
     ) -> Result<(), AuthError> {
         if !self.enabled {
             return Ok(());
         }
         match op {
-            Op::Put(put) => self.check_put(who, put, leases),
-            Op::DeleteRange(delete) => self.check_delete(who, delete),
-            Op::Txn(txn) => self.check_txn(who, txn, leases, TxnChecks::All),
-            Op::LeaseRevoke(revoke) => {
-                self.check_lease(who, Access::Write, leases.and_then(|all| all.get(revoke.id)))
+            RequestOperation::Put(put) => self.check_put(who, put, leases),
+            RequestOperation::DeleteRange(delete) => self.check_delete(who, delete),
+            RequestOperation::Txn(txn) => self.check_txn(who, txn, leases, TxnChecks::All),
+            RequestOperation::LeaseRevoke(revoke) => {
+                self.check_lease(who, KeyAccess::Write, leases.and_then(|all| all.get(revoke.id)))
             }
             // A server checks these requests before it writes them to the WAL. They cannot be
             // checked here, because the entry has no user when etcd itself issues the request.
-            Op::Compact(_)
-            | Op::LeaseGrant(_)
-            | Op::LeaseCheckpoint(_)
-            | Op::Alarm(_)
-            | Op::Elsewhere => Ok(()),
+            RequestOperation::Compact(_)
+            | RequestOperation::LeaseGrant(_)
+            | RequestOperation::LeaseCheckpoint(_)
+            | RequestOperation::Alarm(_)
+            | RequestOperation::Elsewhere => Ok(()),
         }
     }
 
     fn check_put(
         &self,
-        who: Option<&Identity>,
+        who: Option<&UserIdentity>,
         put: &PutRequest,
-        leases: Option<&Leases>,
+        leases: Option<&StoreLeases>,
     ) -> Result<(), AuthError> {
         let key = KeyRange::one(&put.key);
-        self.check_range(who, Access::Write, key)?;
+        self.check_range(who, KeyAccess::Write, key)?;
         // Require write access to the lease's other keys. Otherwise, a user could attach a key that
         // the lease's owner cannot write, and the owner could no longer renew or revoke the lease.
-        self.check_lease(who, Access::Write, leases.and_then(|all| all.get(put.lease)))?;
-        if put.prev_kv { self.check_range(who, Access::Read, key) } else { Ok(()) }
+        self.check_lease(who, KeyAccess::Write, leases.and_then(|all| all.get(put.lease)))?;
+        if put.prev_kv { self.check_range(who, KeyAccess::Read, key) } else { Ok(()) }
     }
 
     fn check_delete(
         &self,
-        who: Option<&Identity>,
+        who: Option<&UserIdentity>,
         delete: &DeleteRangeRequest,
     ) -> Result<(), AuthError> {
         let range = delete.range();
-        self.check_range(who, Access::Write, range)?;
-        if delete.prev_kv { self.check_range(who, Access::Read, range) } else { Ok(()) }
+        self.check_range(who, KeyAccess::Write, range)?;
+        if delete.prev_kv { self.check_range(who, KeyAccess::Read, range) } else { Ok(()) }
     }
 
     /// Checks the comparisons and both branches. The request decoder bounds the recursion.
     pub(super) fn check_txn(
         &self,
-        who: Option<&Identity>,
+        who: Option<&UserIdentity>,
         txn: &TxnRequest,
-        leases: Option<&Leases>,
+        leases: Option<&StoreLeases>,
         checks: TxnChecks,
     ) -> Result<(), AuthError> {
         for compare in &txn.compare {
-            self.check_range(who, Access::Read, KeyRange::new(&compare.key, &compare.range_end))?;
+            self.check_range(
+                who,
+                KeyAccess::Read,
+                KeyRange::new(&compare.key, &compare.range_end),
+            )?;
         }
         txn.success.iter().chain(&txn.failure).try_for_each(|op| match &op.request {
             Some(Request::RequestRange(range)) => {
-                self.check_range(who, Access::Read, KeyRange::new(&range.key, &range.range_end))
+                self.check_range(who, KeyAccess::Read, KeyRange::new(&range.key, &range.range_end))
             }
             Some(Request::RequestPut(put)) if checks != TxnChecks::All => {
-                self.check_range(who, Access::Write, KeyRange::one(&put.key))
+                self.check_range(who, KeyAccess::Write, KeyRange::one(&put.key))
             }
             Some(Request::RequestPut(put)) => self.check_put(who, put, leases),
             Some(Request::RequestDeleteRange(delete)) => self.check_delete(who, delete),
@@ -159,9 +163,9 @@ impl AuthState {
 
     pub(super) fn check_keys(
         &self,
-        who: Option<&Identity>,
-        access: Access,
-        suffices: impl FnOnce(&KeySet) -> bool,
+        who: Option<&UserIdentity>,
+        access: KeyAccess,
+        suffices: impl FnOnce(&KeyIntervals) -> bool,
     ) -> Result<(), AuthError> {
         if !self.enabled {
             return Ok(());

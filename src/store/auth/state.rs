@@ -8,8 +8,8 @@ use bytes::Bytes;
 use rpds::{RedBlackTreeMapSync, RedBlackTreeSetSync};
 
 use super::error::AuthError;
-use super::key_set::KeySet;
-use super::permission_check::Access;
+use super::key_set::KeyIntervals;
+use super::permission_check::KeyAccess;
 use crate::format::bolt::Tx;
 use crate::format::schema::{Bucket, Row, keys};
 use crate::pb::authpb::{Permission, Role, User, permission};
@@ -41,8 +41,8 @@ pub(crate) struct Account {
     pub(super) password_set_at: u64,
     /// The first permission check fills these. A change of a role replaces the accounts that have
     /// it, so all states that share an account agree on its keys.
-    readable: OnceLock<KeySet>,
-    writable: OnceLock<KeySet>,
+    readable: OnceLock<KeyIntervals>,
+    writable: OnceLock<KeyIntervals>,
 }
 
 impl Account {
@@ -115,10 +115,14 @@ impl AuthState {
     }
 
     /// Returns the keys that the roles of one of this state's accounts permit.
-    pub(super) fn permitted<'a>(&self, account: &'a Account, access: Access) -> &'a KeySet {
+    pub(super) fn permitted<'a>(
+        &self,
+        account: &'a Account,
+        access: KeyAccess,
+    ) -> &'a KeyIntervals {
         let (keys, wanted) = match access {
-            Access::Read => (&account.readable, permission::Type::Read),
-            Access::Write => (&account.writable, permission::Type::Write),
+            KeyAccess::Read => (&account.readable, permission::Type::Read),
+            KeyAccess::Write => (&account.writable, permission::Type::Write),
         };
         keys.get_or_init(|| {
             let kinds = [wanted as i32, permission::Type::Readwrite as i32];
@@ -245,7 +249,10 @@ mod tests {
             for key in ["a", "b"] {
                 let covers =
                     |access| state.permitted(account, access).covers(KeyRange::one(key.as_bytes()));
-                assert_eq!([covers(Access::Read), covers(Access::Write)], [key == granted, false]);
+                assert_eq!(
+                    [covers(KeyAccess::Read), covers(KeyAccess::Write)],
+                    [key == granted, false]
+                );
             }
         }
     }

@@ -4,8 +4,8 @@
 
 use crate::format::schema::Version;
 use crate::pb::etcdserverpb::InternalRaftRequest;
-use crate::store::auth::{Ambiguity, AuthState, GrantOrder, Verdict};
-use crate::store::{AlarmDoubts, Alarms, Leases};
+use crate::store::auth::{Ambiguity, AuthState, AuthVerdict, GrantOrder};
+use crate::store::{AlarmDoubts, Alarms, StoreLeases};
 
 /// Examines the requests of one replay, in the order of the WAL.
 #[derive(Default)]
@@ -33,17 +33,17 @@ impl WalAdmission {
         request: &InternalRaftRequest,
         cluster_version: Option<&Version>,
         auth: &AuthState,
-        leases: &Leases,
+        leases: &StoreLeases,
         alarms: &Alarms,
     ) -> WalRuling {
         let verdict = auth.check_logged(cluster_version, request, Some(leases));
         self.alarm_doubts.observe(index, request, cluster_version, alarms, &verdict);
         let mut ruling = WalRuling {
-            is_allowed: verdict == Verdict::Allowed,
+            is_allowed: verdict == AuthVerdict::Allowed,
             skips_check: false,
             ambiguities: Vec::new(),
         };
-        if let Verdict::DependsOnPatch(doubt) = verdict {
+        if let AuthVerdict::DependsOnPatch(doubt) = verdict {
             ruling.is_allowed = doubt.is_applied();
             ruling.skips_check = doubt.is_applied();
             ruling.ambiguities.push(Ambiguity::Patch(doubt));

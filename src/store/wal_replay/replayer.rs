@@ -4,16 +4,16 @@ use std::path::PathBuf;
 use std::time::Instant;
 
 use crate::format::schema::{Bucket, Row, StorageVersion, Version};
-use crate::format::wal::{Entry, Payload, PayloadError};
+use crate::format::wal::{Entry, EntryPayload, PayloadError};
 use crate::pb::etcdserverpb::InternalRaftRequest;
-use crate::store::apply::{Alarms, Applied, Failure, Op, apply};
-use crate::store::auth::{Ambiguity, AuthChange, AuthState, Identity};
-use crate::store::load::{Loaded, each_row};
+use crate::store::apply::{Alarms, Applied, ApplyFailure, RequestOperation, apply};
+use crate::store::auth::{Ambiguity, AuthChange, AuthState, UserIdentity};
+use crate::store::load::{LoadedStore, each_row};
 use crate::store::{Error, ReplayError, WalAdmission};
 
 /// Applies changes to keys, leases, alarms and auth. Does not store membership or version changes.
 pub(crate) struct Replayer {
-    pub(crate) loaded: Loaded,
+    pub(crate) loaded: LoadedStore,
     /// The number of requests that took effect.
     pub(crate) applied: u64,
     /// The number of requests that the replay rejected.
@@ -32,7 +32,7 @@ pub(crate) struct Replayer {
 
 impl Replayer {
     /// Creates a replayer. `path` names the database in errors.
-    pub(crate) fn new(mut loaded: Loaded, path: PathBuf) -> Result<Self, Error> {
+    pub(crate) fn new(mut loaded: LoadedStore, path: PathBuf) -> Result<Self, Error> {
         let view = loaded.writer.shared().view();
         let (auth, damaged) = AuthState::load(view.base().tx())?;
         let mut cluster_version = None;
@@ -72,7 +72,7 @@ impl Replayer {
         self.alarms.iter().next().is_some()
     }
 
-    pub(crate) fn alarms_allow(&self, op: Op<'_>) -> bool {
+    pub(crate) fn alarms_allow(&self, op: RequestOperation<'_>) -> bool {
         self.alarms.allow(op, self.is_3_6()).is_ok()
     }
 
@@ -85,13 +85,13 @@ impl Replayer {
     /// Applies one entry in memory.
     pub(crate) fn apply(&mut self, entry: &Entry<'_>) -> Result<(), ReplayError> {
         let index = entry.index;
-        let payload = Payload::decode(entry);
-        if let Some(version) = payload.as_ref().ok().and_then(Payload::cluster_version) {
+        let payload = EntryPayload::decode(entry);
+        if let Some(version) = payload.as_ref().ok().and_then(EntryPayload::cluster_version) {
             self.cluster_version = Version::parse(version);
         }
         match payload {
-            Ok(Payload::V3(request)) => self.apply_request(index, request)?,
-            Ok(Payload::Empty | Payload::ConfChange | Payload::V2(_)) => {}
+            Ok(EntryPayload::V3(request)) => self.apply_request(index, request)?,
+            Ok(EntryPayload::Empty | EntryPayload::ConfChange | EntryPayload::V2(_)) => {}
             Err(PayloadError::Kind(kind)) => {
                 return Err(ReplayError::Kind { file: self.path.clone(), index, kind });
             }
@@ -135,10 +135,10 @@ impl Replayer {
             self.ambiguous.push((index, ambiguity));
         }
         let as_3_6 = self.is_3_6();
-        let identity = Identity::from_header(request.header.as_ref());
+        let identity = UserIdentity::from_header(request.header.as_ref());
         let change = AuthChange::take_from(&mut request);
         let writer = &mut self.loaded.writer;
-        let op = Op::of(&request);
+        let op = RequestOperation::of(&request);
         let permitted = ruling.is_allowed
             && change
                 .as_ref()
@@ -156,8 +156,8 @@ impl Replayer {
             match apply(writer, &mut self.alarms, op, None, as_3_6) {
                 Ok(Applied::Elsewhere) => {}
                 Ok(_) => self.applied += 1,
-                Err(Failure::Refused(_)) => self.refused += 1,
-                Err(Failure::Broken(error)) => return Err(error.into()),
+                Err(ApplyFailure::Refused(_)) => self.refused += 1,
+                Err(ApplyFailure::Broken(error)) => return Err(error.into()),
             }
         }
         Ok(())

@@ -6,7 +6,7 @@ use crate::format::data_dir::DataDir;
 use crate::format::wal::{self, Access, Listing, Position, Summary, Wal};
 
 /// What follows the last entry that was read.
-pub(super) enum Tail {
+pub(super) enum WalTail {
     Clean,
     /// Data that looks like an interrupted write. An interrupted write was never acknowledged.
     Torn(String),
@@ -14,7 +14,7 @@ pub(super) enum Tail {
     Corrupt(String),
 }
 
-impl Tail {
+impl WalTail {
     /// Classifies the end of the WAL. `live` means that a server may be appending to it.
     pub(super) fn check(
         directory: &DataDir,

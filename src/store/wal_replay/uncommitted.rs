@@ -1,8 +1,8 @@
 //! Chooses the last entry of a replay if the WAL continues after the last committed one.
 
 use super::ReplayError;
-use crate::format::wal::{Payload, Summary, Wal};
-use crate::store::apply::Op;
+use crate::format::wal::{EntryPayload, Summary, Wal};
+use crate::store::apply::RequestOperation;
 use crate::store::auth::AuthChange;
 
 /// Where the replay of a member with peers ends. The only voter commits everything that it logs.
@@ -33,11 +33,11 @@ impl UncommittedWrites {
         let mut has_writes = false;
         let mut range_delete = None;
         summary.try_each_entry_above(wal, committed, |entry| -> Result<(), ReplayError> {
-            let Ok(Payload::V3(request)) = Payload::decode(entry) else { return Ok(()) };
+            let Ok(EntryPayload::V3(request)) = EntryPayload::decode(entry) else { return Ok(()) };
             has_writes |= AuthChange::is_in(&request);
-            Op::of(&request).each_write(&mut |op| {
+            RequestOperation::of(&request).each_write(&mut |op| {
                 has_writes = true;
-                if matches!(op, Op::DeleteRange(delete) if !delete.range_end.is_empty()) {
+                if matches!(op, RequestOperation::DeleteRange(delete) if !delete.range_end.is_empty()) {
                     range_delete.get_or_insert(entry.index);
                 }
             });

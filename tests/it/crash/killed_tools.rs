@@ -12,7 +12,7 @@ use std::time::{Duration, Instant};
 use etcdkit::disk::{OnDisk, Open, Storage};
 use etcdkit::mvcc::Revision;
 use etcdkit::pb::mvccpb::KeyValue;
-use etcdkit::testing::bolt::{Bulk, Reader, check};
+use etcdkit::testing::bolt::{BulkBuilder, Reader, check};
 use etcdkit::testing::disk::simulator::Random;
 use etcdkit::testing::pb::write::Release;
 use etcdkit::testing::wal;
@@ -34,7 +34,7 @@ fn rounds() -> u64 {
 /// Creates a database of about 10 MB.
 fn create_database(path: &Path) {
     let file = OnDisk::default().open(path, Open::New(0o600)).unwrap();
-    let mut bulk = Bulk::new(file, 4096);
+    let mut bulk = BulkBuilder::new(file, 4096);
     bulk.bucket(b"key", 0).unwrap();
     for main in 2..ROWS {
         let row = KeyValue {

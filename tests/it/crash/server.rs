@@ -6,8 +6,8 @@
 //! server then restarts on the data that survives a power loss or a process kill, and the test
 //! compares it with a model.
 //!
-//! A write is acknowledged when `Parts::step` returns. Each write changes one key and uses one
-//! revision, so the revision gives the number of writes.
+//! A write is acknowledged when `ServerParts::step` returns. Each write changes one key and uses
+//! one revision, so the revision gives the number of writes.
 
 mod auth;
 
@@ -19,11 +19,13 @@ use std::time::{Duration, Instant};
 
 use etcdkit::mvcc::KeyValue;
 use etcdkit::pb::etcdserverpb::{CompactionRequest, DeleteRangeRequest, PutRequest};
-use etcdkit::testing::disk::simulator::{Fault, Random, Simulator, each_seed};
+use etcdkit::testing::disk::simulator::{DiskFault, Random, Simulator, each_seed};
 use etcdkit::testing::disk::{OnDisk, Storage, Unsynced};
 use etcdkit::testing::pb::write::Release;
-use etcdkit::testing::server::{Error, Options, Parts, Proposal, RunState, WriteRequest, start};
-use etcdkit::testing::store::View;
+use etcdkit::testing::server::{
+    Error, RunState, ServerOptions, ServerParts, WriteProposal, WriteRequest, start,
+};
+use etcdkit::testing::store::StoreView;
 use etcdkit::wal;
 use rustix::io::Errno;
 
@@ -37,8 +39,8 @@ const KEYS: u64 = 12;
 /// The number of steps in a run that is interrupted at every disk operation.
 const FULL_RUN_STEPS: u64 = 50;
 
-fn options(release: Release) -> Options {
-    let mut options = Options::new("/data");
+fn options(release: Release) -> ServerOptions {
+    let mut options = ServerOptions::new("/data");
     options.new.release = release;
     options.now = 1_700_000_000_000;
     options.ahead = etcdkit::testing::wal::Preallocation::Steps;
@@ -86,7 +88,7 @@ impl Model {
         WriteRequest::Put(PutRequest { key: name, value, ..Default::default() })
     }
 
-    fn compare(&self, view: &View, random: &mut Random) {
+    fn compare(&self, view: &StoreView, random: &mut Random) {
         assert_eq!(view.revision(), self.revision());
         let oldest = self.compacted.max(1);
         let between = oldest + (random.draw() % (self.revision() - oldest + 1) as u64) as i64;
@@ -106,7 +108,7 @@ impl Model {
 struct World {
     storage: Simulator,
     plant: Option<Arc<dyn FaultInjector>>,
-    options: Options,
+    options: ServerOptions,
     acknowledged: Model,
     /// The acknowledged state plus the requests that were in flight when the machine stopped.
     attempted: Model,
@@ -141,7 +143,7 @@ impl World {
     }
 
     /// Starts the server, and checks that its state is between `acknowledged` and `attempted`.
-    fn start(&mut self, random: &mut Random) -> Result<Parts, Error> {
+    fn start(&mut self, random: &mut Random) -> Result<ServerParts, Error> {
         let parts = start(&self.disk(), &self.options)?;
         self.check_running()?;
         let view = parts.applier.writer().shared().view();
@@ -192,9 +194,10 @@ impl World {
         Ok(())
     }
 
-    fn step(&mut self, parts: &mut Parts, requests: Vec<WriteRequest>) -> Result<(), Error> {
+    fn step(&mut self, parts: &mut ServerParts, requests: Vec<WriteRequest>) -> Result<(), Error> {
         let state = Arc::clone(&parts.state);
-        let proposal = |request| Proposal::new(request, state.next_id(), state.release(), None);
+        let proposal =
+            |request| WriteProposal::new(request, state.next_id(), state.release(), None);
         parts.step(requests.into_iter().map(proposal).collect(), Instant::now())?;
         self.acknowledged = self.attempted.clone();
         Ok(())
@@ -235,9 +238,9 @@ fn crash_world(mut world: World, seed: u64, at: impl Fn(&mut Random, u64) -> u64
         let mut random = Random::new(seed + round);
         let operation = at(&mut choices, total);
         let fault = match choices.draw() % 6 {
-            0 => Some(Fault::NoSpace),
-            1 => Some(Fault::Io),
-            2 => Some(Fault::Short),
+            0 => Some(DiskFault::NoSpace),
+            1 => Some(DiskFault::Io),
+            2 => Some(DiskFault::Short),
             _ => None,
         };
         match fault {
@@ -292,7 +295,7 @@ fn interrupt_each_operation(seed: u64) {
     let (mut world, mut random) = (World::new(seed), Random::new(seed));
     world.run(&mut random, FULL_RUN_STEPS).unwrap();
     for at in (0..world.storage.operations()).step_by(quick_or_long(7, 1)) {
-        for fault in [None, Some(Fault::Io)] {
+        for fault in [None, Some(DiskFault::Io)] {
             let (mut world, mut choices) = (World::new(seed), Random::new(seed ^ at << 20));
             match fault {
                 Some(fault) => world.storage.fail_at(at, fault),
@@ -375,7 +378,7 @@ fn crash_at_each_operation_of_the_first_start_is_survived() {
 /// Runs the server's real threads. No request of the failed batch may be acknowledged.
 #[test]
 fn failed_sync_stops_the_server() {
-    for fault in [Fault::Io, Fault::NoSpace] {
+    for fault in [DiskFault::Io, DiskFault::NoSpace] {
         let simulator = Simulator::new(7);
         let storage: Arc<dyn Storage> = Arc::new(simulator.clone());
         let mut options = options(Release::V3_7);
@@ -673,7 +676,7 @@ fn writes_wait_for_a_database_that_is_far_behind() {
     let dir = tempfile::tempdir().unwrap();
     let gate = Arc::new(BlockedDatabaseSync::default());
     let storage = with_faults(Arc::new(Unsynced(OnDisk::default())), gate.clone());
-    let mut options = Options::new(dir.path().join("data"));
+    let mut options = ServerOptions::new(dir.path().join("data"));
     options.snapshot_count = Some(1_000_000);
     let parts = start(&storage, &options).unwrap();
     let (node, running) = parts.run(storage).unwrap();

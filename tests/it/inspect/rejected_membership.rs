@@ -7,7 +7,7 @@
 
 use ConfChangeType::{AddLearnerNode, AddNode, RemoveNode, UpdateNode};
 use etcdkit::testing::pb::write::Release;
-use etcdkit::testing::server::{MemberChange, Options};
+use etcdkit::testing::server::{MemberRequest, ServerOptions};
 use etcdkit::testing::store::{ReplayOptions, replay};
 use etcdkit::wal::{ConfChange, ConfChangeType, EntryKind};
 use serde_json::Value;
@@ -23,7 +23,11 @@ const OWN_ID: u64 = 0x8e9e_05c5_2164_694d;
 const RELEASES: [Release; 4] = [Release::V3_4, Release::V3_5, Release::V3_6, Release::V3_7];
 
 /// Appends committed membership changes to the WAL.
-fn append_changes(options: &Options, release: Release, changes: &[(ConfChangeType, u64, &str)]) {
+fn append_changes(
+    options: &ServerOptions,
+    release: Release,
+    changes: &[(ConfChangeType, u64, &str)],
+) {
     let encode = |&(kind, node_id, context): &(ConfChangeType, u64, &str)| {
         ConfChange { id: 1, kind, node_id, context: context.as_bytes() }.encode(release)
     };
@@ -34,7 +38,7 @@ fn append_changes(options: &Options, release: Release, changes: &[(ConfChangeTyp
 
 /// Appends changes that a server rejects, except three: it adds learner 2, and it adds and then
 /// removes member 5.
-fn append_rejected_changes(options: &Options, release: Release) {
+fn append_rejected_changes(options: &ServerOptions, release: Release) {
     let own = r#"{"id":10276657743932975437,"peerURLs":["http://other:1"]}"#;
     append_changes(
         options,
@@ -56,7 +60,7 @@ fn append_rejected_changes(options: &Options, release: Release) {
     );
 }
 
-fn ekutl_json(command: &str, options: &Options) -> Value {
+fn ekutl_json(command: &str, options: &ServerOptions) -> Value {
     sandbox::run(&options.data_dir, "ekutl", &[command, "-w", "json", "."]).json()
 }
 
@@ -75,7 +79,7 @@ fn source(report: &Value, name: &str) -> (Vec<(u64, bool, String)>, Vec<u64>) {
 
 /// Asserts that `verify` and `members` find no membership problem, and returns the `members`
 /// report.
-fn consistent_report(options: &Options, release: Release) -> Value {
+fn consistent_report(options: &ServerOptions, release: Release) -> Value {
     let verdict = ekutl_json("verify", options);
     for finding in verdict["findings"].as_array().unwrap() {
         let what = finding["what"].as_str().unwrap();
@@ -132,7 +136,7 @@ fn duplicate_url_is_rejected_after_the_wal_is_purged() {
         options.snapshot_count = None;
         let (node, running) = serve(&options);
         let peer_urls = vec!["http://localhost:2380".to_owned()];
-        let add = MemberChange::Add { peer_urls, learner: true, now: 0 };
+        let add = MemberRequest::Add { peer_urls, learner: true, now: 0 };
         let error = block_on(node.change_members(add)).unwrap_err().to_string();
         assert_eq!(error, "etcdserver: Peer URLs already exists");
         drop(node);

@@ -14,8 +14,10 @@ use etcdkit::pb::etcdserverpb::{
 };
 use etcdkit::pb::mvccpb;
 use etcdkit::testing::pb::write::Release;
-use etcdkit::testing::server::{Downgrade, Node, Options, Running, WriteRequest, start};
-use etcdkit::testing::store::{KeyRange, View};
+use etcdkit::testing::server::{
+    DowngradeChange, ServerNode, ServerOptions, WriteRequest, WriteThreads, start,
+};
+use etcdkit::testing::store::{KeyRange, StoreView};
 use prost::Message;
 use tokio::task::JoinSet;
 
@@ -28,8 +30,8 @@ use crate::support::runtime::block_on;
 use crate::support::sandbox;
 use crate::support::scenarios::{Etcd, Fixture, each_fixture, release};
 
-fn options(fixture: &Fixture, data_dir: &Path) -> Options {
-    let mut options = Options::new(data_dir.to_owned());
+fn options(fixture: &Fixture, data_dir: &Path) -> ServerOptions {
+    let mut options = ServerOptions::new(data_dir.to_owned());
     options.ahead = etcdkit::testing::wal::Preallocation::Never;
     options.new.release = Release::V3_7;
     options.new.name = "m0".to_owned();
@@ -38,7 +40,7 @@ fn options(fixture: &Fixture, data_dir: &Path) -> Options {
 }
 
 /// Starts a node. A directory with several voters must require `--force-new-cluster`.
-fn start_node(fixture: &Fixture, mut options: Options) -> (Node, Running) {
+fn start_node(fixture: &Fixture, mut options: ServerOptions) -> (ServerNode, WriteThreads) {
     let name = fixture.name();
     let storage = std::sync::Arc::new(etcdkit::disk::OnDisk::default());
     let storage: std::sync::Arc<dyn etcdkit::disk::Storage> = storage;
@@ -56,7 +58,7 @@ fn start_node(fixture: &Fixture, mut options: Options) -> (Node, Running) {
     parts.run(storage).unwrap()
 }
 
-fn assert_members(fixture: &Fixture, node: &Node) {
+fn assert_members(fixture: &Fixture, node: &ServerNode) {
     let (name, all) = (fixture.name(), fixture.json("members.json"));
     let own = node.ids().member;
     assert_eq!(node.ids().cluster, all["header"]["cluster_id"].as_u64().unwrap());
@@ -123,7 +125,7 @@ fn etcd_contents(etcd: &Etcd) -> Contents {
     })
 }
 
-fn view_contents(view: &View) -> Contents {
+fn view_contents(view: &StoreView) -> Contents {
     let mut kvs = Vec::new();
     view.range(KeyRange::new(b"\0", b"\0"), 0, 0, |found| {
         kvs.push(found.encoded(|bytes| mvccpb::KeyValue::decode(bytes).unwrap())?);
@@ -136,7 +138,7 @@ fn view_contents(view: &View) -> Contents {
 }
 
 /// Sends 1,000 puts, deletes and transactions, grants a lease with keys, and compacts.
-async fn write(node: &Node, round: u64) {
+async fn write(node: &ServerNode, round: u64) {
     let lease = 0x7000 + round as i64;
     let grant = LeaseGrantRequest { ttl: 5000, id: lease };
     node.propose(WriteRequest::LeaseGrant(grant)).await.unwrap();
@@ -193,7 +195,7 @@ pub(crate) fn assert_etcd_tools_accept(data_dir: &Path, name: &str) {
 /// Writes with our node, then with etcd, and reads the result with our node again.
 ///
 /// Without `clean_stop`, etcd gets a copy from the running node, as a crash would leave it.
-fn round_trip(fixture: &Fixture, mut options: Options, clean_stop: bool) {
+fn round_trip(fixture: &Fixture, mut options: ServerOptions, clean_stop: bool) {
     let name = format!("{}, clean stop {clean_stop}", fixture.name());
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().unwrap();
     let (node, running) = start_node(fixture, options.clone());
@@ -277,9 +279,9 @@ fn manual_older_etcd_serves_a_downgraded_directory() {
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().unwrap();
     runtime.block_on(async {
         node.propose(put("key", "value")).await.unwrap();
-        let version = node.downgrade(Downgrade::Enable("3.6".into())).await.unwrap();
+        let version = node.downgrade(DowngradeChange::Enable("3.6".into())).await.unwrap();
         assert_eq!(version, "3.7");
-        let error = node.downgrade(Downgrade::Validate("3.6".into())).await.unwrap_err();
+        let error = node.downgrade(DowngradeChange::Validate("3.6".into())).await.unwrap_err();
         assert_eq!(error.to_string(), "etcdserver: cluster has a downgrade job in progress");
         let has_snap_file = || {
             let names = std::fs::read_dir(data.join("member/snap")).unwrap();

@@ -13,9 +13,9 @@ use etcdkit::pb::etcdserverpb::{
     PutRequest, RangeRequest, RangeResponse, RequestHeader,
 };
 use etcdkit::pb::raftpb::ConfState;
-use etcdkit::testing::bolt::Bulk;
+use etcdkit::testing::bolt::BulkBuilder;
 use etcdkit::testing::pb::write::Release;
-use etcdkit::testing::snap::{self, Member, Membership, SnapName};
+use etcdkit::testing::snap::{self, Member, SnapName, V2Membership};
 use etcdkit::testing::wal::{
     self, ConfChange, ConfChangeType, Entry, EntryKind, Metadata, Options, SnapshotRecord, Start,
     Writer,
@@ -121,7 +121,7 @@ async fn etcd_serves_a_directory_built_by_our_writers() {
         let snap_dir = data_dir.join("member/snap");
         storage.create_dir_all(&snap_dir, 0o700).unwrap();
         let db = storage.open(&snap_dir.join("db"), Open::New(0o600)).unwrap();
-        let mut bulk = Bulk::new(db, 4096);
+        let mut bulk = BulkBuilder::new(db, 4096);
         let row = [&[0x0a, 1, b'k', 0x10, 2, 0x18, 2, 0x20, 1, 0x2a, 2][..], b"v1"].concat();
         let key = [&2_u64.to_be_bytes()[..], b"_", &0_u64.to_be_bytes()].concat();
         let one = 1_u64.to_be_bytes().to_vec();
@@ -154,7 +154,7 @@ async fn etcd_serves_a_directory_built_by_our_writers() {
         let voters = ConfState { voters: vec![ID], auto_leave, ..ConfState::default() };
         let peer_urls = vec!["http://127.0.0.1:2380".to_owned()];
         let members = [Member { id: ID, peer_urls, ..Member::default() }];
-        let membership = Membership { members: &members, removed: &[], version: None };
+        let membership = V2Membership { members: &members, removed: &[], version: None };
         let json = snap::generate(&membership, release);
         let name = SnapName { term: 1, index: 1 };
         let bytes = snap::encode(name, &json, &voters, release);

@@ -9,7 +9,7 @@ use etcdkit::maintain::{DefragError, MigrateError, defrag, migrate, plan};
 use etcdkit::pb::etcdserverpb::Request;
 use etcdkit::schema::Version;
 use etcdkit::testing::bolt::{Db, Options, check};
-use etcdkit::testing::disk::simulator::{Fault, Random, Simulator, each_seed};
+use etcdkit::testing::disk::simulator::{DiskFault, Random, Simulator, each_seed};
 use etcdkit::testing::disk::{InMemory, OnDisk, Open, Storage};
 use etcdkit::testing::wal;
 use prost::Message as _;
@@ -182,7 +182,7 @@ fn crash(seed: u64, each: bool, change: Change<'_>) {
     change(&storage).unwrap();
     let (last, new) = (simulator.operations(), checked_contents(&*storage));
     assert!(last > first + 3 && old != new, "{last} operations");
-    let faults = [None, Some(Fault::Io), Some(Fault::NoSpace), Some(Fault::Short)];
+    let faults = [None, Some(DiskFault::Io), Some(DiskFault::NoSpace), Some(DiskFault::Short)];
     let drawn = Random::new(!seed).draw();
     for at in first..=last {
         for (number, fault) in (0..).zip(faults) {
@@ -323,7 +323,7 @@ fn failed_defrag_removes_its_copy_and_reports_an_unsynced_rename() {
     let mut unsynced = 0;
     for at in first..simulator.operations() {
         let (simulator, storage) = begin();
-        simulator.fail_at(at, Fault::Io);
+        simulator.fail_at(at, DiskFault::Io);
         let error = run(&storage).unwrap_err();
         let names = storage.list(Path::new("d/member/snap")).unwrap();
         assert_eq!(names.len(), 1, "at {at}: {error}: {names:?}");

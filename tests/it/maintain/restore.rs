@@ -7,8 +7,8 @@ use std::sync::{Arc, Barrier, Mutex, Once};
 use etcdkit::maintain::{
     InitialCluster, Occupant, Release, Restore, RestoreError, RestoreSource, Restored, restore,
 };
-use etcdkit::testing::bolt::{Bulk, Db, Options, check};
-use etcdkit::testing::disk::simulator::{Fault, Random, each_seed};
+use etcdkit::testing::bolt::{BulkBuilder, Db, Options, check};
+use etcdkit::testing::disk::simulator::{DiskFault, Random, each_seed};
 use etcdkit::testing::disk::{InMemory, Lock, OnDisk, Open, Simulator, Storage};
 use etcdkit::testing::snap;
 use etcdkit::testing::wal::{self, Preallocation, Start};
@@ -258,7 +258,7 @@ fn saved(mut database: Vec<u8>) -> Vec<u8> {
 /// Returns a database that has one row in each of these buckets.
 fn with_buckets(names: &[&str]) -> Vec<u8> {
     let memory = InMemory::new();
-    let mut bulk = Bulk::new(memory.open(Path::new("db"), Open::New(0o600)).unwrap(), 4096);
+    let mut bulk = BulkBuilder::new(memory.open(Path::new("db"), Open::New(0o600)).unwrap(), 4096);
     for name in names {
         bulk.bucket(name.as_bytes(), 0).unwrap();
         bulk.put(&etcdkit::mvcc::Revision::new(2, 0).encode(), b"").unwrap();
@@ -534,7 +534,7 @@ fn crash(seed: u64, scenario: Scenario, each: bool) {
     assert!(keys.len() > 100, "{}", keys.len());
     let member_exists =
         |storage: &Arc<dyn Storage>| storage.exists(Path::new("data/member")).unwrap();
-    let faults = [None, Some(Fault::Io), Some(Fault::Short)];
+    let faults = [None, Some(DiskFault::Io), Some(DiskFault::Short)];
     let drawn = Random::new(!seed).draw();
     for at in first..=last {
         for (number, fault) in (0..).zip(faults) {

@@ -81,7 +81,7 @@ fn trial_shell_reads_no_startup_file() {
 }
 
 /// A command is harmless if it lacks its arguments, or has a placeholder such as `CLIENT_URLS`.
-/// `Context::program` supplies the real target.
+/// `CtlContext::program` supplies the real target.
 #[test]
 fn no_message_has_a_complete_write_without_a_target() {
     const ALONE: &str = "alarm disarm|auth enable|auth disable|defrag|downgrade cancel|check perf";

@@ -10,7 +10,8 @@ use etcdkit::schema::Version;
 use etcdkit::testing::disk::{OnDisk, Unsynced};
 use etcdkit::testing::pb::write::Release;
 use etcdkit::testing::server::{
-    ClusterChange, Downgrade, Node, Options, Proposal, RunState, Running, WriteRequest, start,
+    ClusterChange, DowngradeChange, RunState, ServerNode, ServerOptions, WriteProposal,
+    WriteRequest, WriteThreads, start,
 };
 
 use crate::server::recover::last_snapshot;
@@ -41,7 +42,7 @@ impl SyncGate {
         eventually("an fsync is blocked", || self.blocked.load(Ordering::SeqCst) > 0);
     }
 
-    fn serve(self: &Arc<Self>, options: &Options) -> (Node, Running) {
+    fn serve(self: &Arc<Self>, options: &ServerOptions) -> (ServerNode, WriteThreads) {
         let storage = with_faults(Arc::new(Unsynced(OnDisk::default())), self.clone());
         start(&storage, options).unwrap().run(storage).unwrap()
     }
@@ -57,7 +58,7 @@ impl FaultInjector for SyncGate {
     }
 }
 
-fn wait_for_snap_file(options: &Options, index: u64) {
+fn wait_for_snap_file(options: &ServerOptions, index: u64) {
     let suffix = format!("{index:016x}.snap");
     eventually("an idle server writes the snapshot", || {
         let names = std::fs::read_dir(options.data_dir.join("member/snap")).unwrap();
@@ -65,11 +66,11 @@ fn wait_for_snap_file(options: &Options, index: u64) {
     });
 }
 
-fn enable_downgrade(node: &Node) {
-    block_on(node.downgrade(Downgrade::Enable("3.6".into()))).unwrap();
+fn enable_downgrade(node: &ServerNode) {
+    block_on(node.downgrade(DowngradeChange::Enable("3.6".into()))).unwrap();
 }
 
-fn is_downgraded(node: &Node) -> bool {
+fn is_downgraded(node: &ServerNode) -> bool {
     node.status().cluster_version == Some(Version::new(3, 6, 0))
 }
 
@@ -129,11 +130,11 @@ fn version_change_after_a_cancellation_gets_its_snapshot() {
 
 /// Applies `changes` and stops as a killed server does, without a snapshot. The database holds the
 /// changes only if `commit` is set. Returns the last index.
-fn apply_and_crash(options: &Options, changes: &[ClusterChange], commit: bool) -> u64 {
+fn apply_and_crash(options: &ServerOptions, changes: &[ClusterChange], commit: bool) -> u64 {
     let mut parts = start(&disk(), options).unwrap();
     let release = parts.state.release();
     let proposals = changes.iter().zip(1..).map(|(change, id)| {
-        Proposal::new(WriteRequest::Cluster(Box::new(change.clone())), id, release, None)
+        WriteProposal::new(WriteRequest::Cluster(Box::new(change.clone())), id, release, None)
     });
     parts.step(proposals.collect(), Instant::now()).unwrap();
     if commit {

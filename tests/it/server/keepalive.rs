@@ -6,7 +6,8 @@ use std::time::Duration;
 use etcdkit::client::Code;
 use etcdkit::testing::server::Refused;
 use etcdkit::testing::server::grpc::{
-    Admit, Body, Call, Limits, PingAcks, Served, Stop, Table, connection,
+    Admit, MethodTable, PingAcks, ResponseBody, Served, ServerCall, TransportLimits, TransportStop,
+    connection,
 };
 use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _, DuplexStream};
 use tokio::task::LocalSet;
@@ -17,7 +18,7 @@ use crate::support::frames::{ACK, PING, PREFACE, SETTINGS, WINDOW_UPDATE, frame}
 struct NoMethods;
 
 impl Admit for NoMethods {
-    fn admit(&self, _: &Call) -> Result<(), Refused> {
+    fn admit(&self, _: &ServerCall) -> Result<(), Refused> {
         Ok(())
     }
 
@@ -27,10 +28,13 @@ impl Admit for NoMethods {
 /// Connects to a server that pings after 5 seconds, and waits 20 seconds for the answer.
 async fn connect() -> DuplexStream {
     let served = Served {
-        table: Table::new(|_, _| async { http::Response::new(Body::plain("")) }),
+        table: MethodTable::new(|_, _| async { http::Response::new(ResponseBody::plain("")) }),
         state: Rc::new(NoMethods),
-        limits: Limits { ping_after: Some(Duration::from_secs(5)), ..Limits::default() },
-        stop: Stop::default(),
+        limits: TransportLimits {
+            ping_after: Some(Duration::from_secs(5)),
+            ..TransportLimits::default()
+        },
+        stop: TransportStop::default(),
         answers: PingAcks::default(),
     };
     let (mut client, server) = tokio::io::duplex(1 << 16);

@@ -6,7 +6,7 @@ use std::sync::mpsc;
 use std::time::Instant;
 
 use etcdkit::pb::etcdserverpb::*;
-use etcdkit::testing::server::{Node, ServerBuilder, WriteRequest};
+use etcdkit::testing::server::{ServerBuilder, ServerNode, WriteRequest};
 use futures_util::FutureExt as _;
 use prost::Message;
 
@@ -17,20 +17,20 @@ use crate::support::node::{options, serve};
 use crate::support::process::until;
 use crate::support::wire::{Sender, connect, unary};
 
-async fn grant(node: &Node, id: i64, ttl: i64) {
+async fn grant(node: &ServerNode, id: i64, ttl: i64) {
     node.propose(WriteRequest::LeaseGrant(LeaseGrantRequest { id, ttl })).await.unwrap();
 }
 
 /// Blocks the apply thread until the result is dropped, as a stalled disk or the end of a
 /// defragmentation does.
-fn stall_apply(node: &Node) -> mpsc::Sender<()> {
+fn stall_apply(node: &ServerNode) -> mpsc::Sender<()> {
     let (resume, resumed) = mpsc::channel();
     assert!(node.query(move |_| resumed.recv().is_ok()).now_or_never().is_none());
     resume
 }
 
 /// Waits until a lease is a second overdue, which is two expiry scans.
-async fn until_overdue(node: &Node, id: i64) {
+async fn until_overdue(node: &ServerNode, id: i64) {
     let is_overdue = async || node.lessor().left(id, Instant::now()).unwrap().seconds < 0;
     until("the lease is overdue", is_overdue).await;
 }

@@ -200,7 +200,7 @@ async fn snapshot_streams_the_database_and_its_checksum() {
     assert_eq!((checksum.remaining_bytes, &checksum.blob[..]), (0, &Sha256::digest(&file)[..]));
     assert_eq!(file.len() % 4096, 0);
     // The snapshot is a valid database with every write.
-    let image = etcdkit::testing::disk::Memory { name: "db".into(), content: file };
+    let image = etcdkit::testing::disk::MemoryImage { name: "db".into(), content: file };
     let database = etcdkit::inspect::Database::of(&image).unwrap();
     let status = etcdkit::inspect::status(&database).unwrap();
     assert_eq!(status.revision, 41);

@@ -13,7 +13,8 @@ use etcdkit::pb::etcdserverpb::{
 use etcdkit::testing::bolt::Db;
 use etcdkit::testing::pb::write::Release;
 use etcdkit::testing::server::{
-    Downgrade, DowngradeRefused, MemberChange, Options, RunState, Unanswered, WriteRequest, start,
+    DowngradeChange, DowngradeRefused, MemberRequest, RunState, ServerOptions, Unanswered,
+    WriteRequest, start,
 };
 use etcdkit::testing::store::{Applied, KeyRange};
 use etcdkit::wal;
@@ -115,7 +116,7 @@ fn second_voter_stops_all_writes() {
     let dir = tempfile::tempdir().unwrap();
     let (node, running) = serve(&options(dir.path()));
     block_on(async {
-        let add = |port, learner| MemberChange::Add {
+        let add = |port, learner| MemberRequest::Add {
             peer_urls: vec![format!("http://127.0.0.1:{port}")],
             learner,
             now: 5,
@@ -128,7 +129,7 @@ fn second_voter_stops_all_writes() {
             error, "etcdserver: member ID already exist",
             "the ID depends on the URLs and the time"
         );
-        let later = MemberChange::Add {
+        let later = MemberRequest::Add {
             peer_urls: vec!["http://127.0.0.1:1".to_owned()],
             learner: false,
             now: 6,
@@ -136,12 +137,15 @@ fn second_voter_stops_all_writes() {
         let error = node.change_members(later).await.unwrap_err().to_string();
         assert_eq!(error, "etcdserver: Peer URLs already exists");
         let learner = node.members().into_iter().find(|member| member.is_learner).unwrap();
-        let error = node.change_members(MemberChange::Promote(learner.id)).await.unwrap_err();
+        let error = node.change_members(MemberRequest::Promote(learner.id)).await.unwrap_err();
         assert!(error.to_string().contains("in sync with leader"));
         let own = node.ids().member;
-        let error = node.change_members(MemberChange::Remove(own)).await.unwrap_err();
+        let error = node.change_members(MemberRequest::Remove(own)).await.unwrap_err();
         assert!(error.to_string().contains("not enough started members"));
-        assert_eq!(node.change_members(MemberChange::Remove(learner.id)).await.unwrap().1.len(), 1);
+        assert_eq!(
+            node.change_members(MemberRequest::Remove(learner.id)).await.unwrap().1.len(),
+            1
+        );
         node.propose(put("a", "1")).await.unwrap();
         assert_eq!(node.change_members(add(3, false)).await.unwrap().1.len(), 2);
         assert!(!node.has_leader());
@@ -153,17 +157,17 @@ fn second_voter_stops_all_writes() {
         assert_eq!(node.linearizable().await.unwrap_err(), Unanswered::TimedOut);
         // Like etcd, the server rejects an invalid version at once. It reports a failed
         // cancellation only in its log.
-        let error = node.downgrade(Downgrade::Validate("x".into())).await.unwrap_err();
+        let error = node.downgrade(DowngradeChange::Validate("x".into())).await.unwrap_err();
         assert_eq!(error, DowngradeRefused::Format);
-        assert_eq!(node.downgrade(Downgrade::Cancel).await.unwrap(), "3.7");
+        assert_eq!(node.downgrade(DowngradeChange::Cancel).await.unwrap(), "3.7");
         let error = node.change_members(add(4, true)).await.unwrap_err().to_string();
         assert_eq!(error, "etcdserver: unhealthy cluster", "a learner is rejected too");
         let begun = tokio::time::Instant::now();
-        let error = node.change_members(MemberChange::Promote(own)).await.unwrap_err();
+        let error = node.change_members(MemberRequest::Promote(own)).await.unwrap_err();
         assert_eq!(error.to_string(), "etcdserver: no leader");
         assert_eq!(begun.elapsed().as_secs(), 7);
         let peer_urls = vec!["http://127.0.0.1:5".to_owned()];
-        let request = node.change_members(MemberChange::Update { id: own, peer_urls });
+        let request = node.change_members(MemberRequest::Update { id: own, peer_urls });
         assert!(tokio::time::timeout(Duration::from_secs(100), request).await.is_err());
     });
     assert_eq!(node.view().revision(), 2);
@@ -340,7 +344,7 @@ fn thread_panic_stops_the_server_and_is_reported() {
 #[test]
 fn checkpoint_of_a_revoked_lease_changes_nothing() {
     let dir = tempfile::tempdir().unwrap();
-    let options = Options { lease_checkpoint: true, ..options(dir.path()) };
+    let options = ServerOptions { lease_checkpoint: true, ..options(dir.path()) };
     let (node, running) = serve(&options);
     block_on(async {
         let grant = LeaseGrantRequest { ttl: 1000, id: 7 };
@@ -363,7 +367,7 @@ fn checkpoint_of_a_revoked_lease_changes_nothing() {
 #[test]
 fn snapshot_purges_older_wal_segments() {
     let dir = tempfile::tempdir().unwrap();
-    let options = Options {
+    let options = ServerOptions {
         segment_bytes: 16 << 10,
         snapshot_count: Some(20),
         max_wals: 2,
@@ -419,7 +423,7 @@ fn start_defragments_if_the_free_space_exceeds_the_threshold() {
     running.stop().unwrap();
     drop(node);
     let size = |threshold| {
-        let (node, running) = serve(&Options { defrag_from: threshold, ..own.clone() });
+        let (node, running) = serve(&ServerOptions { defrag_from: threshold, ..own.clone() });
         let size = node.status().db_size;
         assert_eq!(node.view().count(KeyRange::all(), 0).unwrap(), 1);
         running.stop().unwrap();

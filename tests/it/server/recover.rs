@@ -8,9 +8,9 @@ use etcdkit::pb::etcdserverpb::{InternalRaftRequest, Request};
 use etcdkit::pb::raftpb::ConfState;
 use etcdkit::testing::pb::write::Release;
 use etcdkit::testing::server::{
-    ClusterChange, DirectoryRefused, Error, Options, WriteRequest, start,
+    ClusterChange, DirectoryRefused, Error, ServerOptions, WriteRequest, start,
 };
-use etcdkit::testing::snap::{self, Membership, SnapName};
+use etcdkit::testing::snap::{self, SnapName, V2Membership};
 use etcdkit::testing::store::KeyRange;
 use etcdkit::testing::wal::{
     self, ConfChange, ConfChangeType, Cursor, Entry, EntryKind, Metadata, OpenError, RecordKind,
@@ -28,13 +28,13 @@ use crate::support::node::{put, serve};
 use crate::support::sandbox;
 
 /// Returns the index of the WAL's newest snapshot record.
-pub(crate) fn last_snapshot(options: &Options) -> u64 {
+pub(crate) fn last_snapshot(options: &ServerOptions) -> u64 {
     let wal = wal::open_read_only_if_exists(&*disk(), &wal_of(options)).unwrap().unwrap();
     wal::valid_snapshots(&wal).unwrap().last().unwrap().index
 }
 
 /// Returns the offset and length of an entry's frame in the first segment.
-pub(crate) fn frame(options: &Options, index: u64) -> (usize, usize) {
+pub(crate) fn frame(options: &ServerOptions, index: u64) -> (usize, usize) {
     let wal = wal::open_read_only_if_exists(&*disk(), &wal_of(options)).unwrap().unwrap();
     let mut cursor = Cursor::new(&wal);
     while let Some(event) = cursor.next() {
@@ -49,7 +49,7 @@ pub(crate) fn frame(options: &Options, index: u64) -> (usize, usize) {
     panic!("no entry {index}");
 }
 
-fn start_error(options: &Options) -> String {
+fn start_error(options: &ServerOptions) -> String {
     start(&disk(), options).unwrap_err().to_string()
 }
 
@@ -129,7 +129,7 @@ fn v2_write_after_the_newest_snap_is_rejected() {
         ..snap::Member::default()
     };
     let members = [member];
-    let membership = Membership { members: &members, removed: &[], version: Some("3.5.0") };
+    let membership = V2Membership { members: &members, removed: &[], version: Some("3.5.0") };
     let json = snap::generate(&membership, Release::V3_5);
     let state = ConfState { voters: vec![id], ..ConfState::default() };
     let name = SnapName { term: 2, index };

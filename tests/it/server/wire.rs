@@ -11,8 +11,8 @@ use bytes::Bytes;
 use etcdkit::client::Code;
 use etcdkit::pb::etcdserverpb::{PutRequest, PutResponse, RangeRequest, ResponseHeader};
 use etcdkit::testing::server::grpc::{
-    Admit, Body, Call, Encoded, Incoming, Limits, Outgoing, PingAcks, Served, Stop, Table,
-    connection,
+    Admit, Encoded, Incoming, MethodTable, Outgoing, PingAcks, ResponseBody, Served, ServerCall,
+    TransportLimits, TransportStop, connection,
 };
 use etcdkit::testing::server::{Refused, texts};
 use http::Response;
@@ -28,7 +28,7 @@ use crate::support::wire::{GRPC, call, connect, finish, framed, raw, request, se
 struct Echo;
 
 impl Admit for Echo {
-    fn admit(&self, call: &Call) -> Result<(), Refused> {
+    fn admit(&self, call: &ServerCall) -> Result<(), Refused> {
         match call.metadata(&http::HeaderName::from_static("hasleader")) {
             Some(b"true") => Err(texts::NO_LEADER),
             _ => Ok(()),
@@ -44,7 +44,7 @@ fn response(revision: i64) -> PutResponse {
 }
 
 /// Returns the value's length as the revision. Some keys make it fail or hang.
-async fn put(_: Rc<Echo>, _: Call, request: PutRequest) -> Result<PutResponse, Refused> {
+async fn put(_: Rc<Echo>, _: ServerCall, request: PutRequest) -> Result<PutResponse, Refused> {
     if request.key.is_empty() {
         return Err(texts::EMPTY_KEY);
     }
@@ -58,7 +58,7 @@ async fn put(_: Rc<Echo>, _: Call, request: PutRequest) -> Result<PutResponse, R
 }
 
 /// Returns the lease ID as the revision, in a pre-encoded reply.
-async fn pre_encoded(_: Rc<Echo>, _: Call, request: PutRequest) -> Result<Encoded, Refused> {
+async fn pre_encoded(_: Rc<Echo>, _: ServerCall, request: PutRequest) -> Result<Encoded, Refused> {
     let mut reply = Encoded::default();
     response(request.lease).encode_raw(reply.fields());
     Ok(reply)
@@ -67,7 +67,7 @@ async fn pre_encoded(_: Rc<Echo>, _: Call, request: PutRequest) -> Result<Encode
 /// Streams `limit` replies. It then fails if the request has a revision.
 async fn count(
     _: Rc<Echo>,
-    _: Call,
+    _: ServerCall,
     request: RangeRequest,
     out: Outgoing<PutResponse>,
 ) -> Result<(), Refused> {
@@ -82,7 +82,7 @@ async fn count(
 /// Replies to each request, and sends a final reply after the client closes its side.
 async fn echo(
     _: Rc<Echo>,
-    _: Call,
+    _: ServerCall,
     mut requests: Incoming<PutRequest>,
     out: Outgoing<PutResponse>,
 ) -> Result<(), Refused> {
@@ -99,7 +99,12 @@ async fn echo(
 static ENDED: [Semaphore; 2] = [const { Semaphore::const_new(0) }; 2];
 
 /// Streams replies until one waits too long for the client, as a snapshot download does.
-async fn impatient(_: Rc<Echo>, _: Call, _: (), out: Outgoing<PutRequest>) -> Result<(), Refused> {
+async fn impatient(
+    _: Rc<Echo>,
+    _: ServerCall,
+    _: (),
+    out: Outgoing<PutRequest>,
+) -> Result<(), Refused> {
     let send = || out.send(put_request("k", 10_000));
     while let Ok(Ok(())) = tokio::time::timeout(Duration::from_millis(200), send()).await {}
     ENDED[0].add_permits(1);
@@ -109,7 +114,7 @@ async fn impatient(_: Rc<Echo>, _: Call, _: (), out: Outgoing<PutRequest>) -> Re
 /// Streams replies until it is dropped.
 async fn endless(
     _: Rc<Echo>,
-    _: Call,
+    _: ServerCall,
     _: Incoming<()>,
     out: Outgoing<PutRequest>,
 ) -> Result<(), Refused> {
@@ -124,12 +129,15 @@ async fn endless(
     Ok(())
 }
 
-async fn plain(_: Rc<Echo>, request: hyper::Request<hyper::body::Incoming>) -> Response<Body> {
-    Response::new(Body::plain(format!("plain {}", request.uri().path())))
+async fn plain(
+    _: Rc<Echo>,
+    request: hyper::Request<hyper::body::Incoming>,
+) -> Response<ResponseBody> {
+    Response::new(ResponseBody::plain(format!("plain {}", request.uri().path())))
 }
 
-fn table() -> Table<Echo> {
-    Table::new(plain)
+fn table() -> MethodTable<Echo> {
+    MethodTable::new(plain)
         .unary("/test.Echo/Put", put)
         .unary("/test.Echo/PreEncoded", pre_encoded)
         .server_stream("/test.Echo/Count", count)
@@ -144,7 +152,7 @@ struct EchoServer {
     stop: tokio::sync::mpsc::UnboundedSender<()>,
 }
 
-fn start(limits: Limits) -> EchoServer {
+fn start(limits: TransportLimits) -> EchoServer {
     let socket = std::net::TcpListener::bind("127.0.0.1:0").unwrap();
     socket.set_nonblocking(true).unwrap();
     let address = socket.local_addr().unwrap();
@@ -153,7 +161,7 @@ fn start(limits: Limits) -> EchoServer {
         let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().unwrap();
         tokio::task::LocalSet::new().block_on(&runtime, async move {
             let listener = tokio::net::TcpListener::from_std(socket).unwrap();
-            let stop = Stop::default();
+            let stop = TransportStop::default();
             let (table, state, answers) = (table(), Rc::new(Echo), PingAcks::default());
             let served = Rc::new(Served { table, state, limits, stop: stop.clone(), answers });
             loop {
@@ -184,7 +192,7 @@ fn put_request(key: &str, value: usize) -> PutRequest {
 
 #[tokio::test]
 async fn unary_call_gets_one_message_and_trailers() {
-    let server = start(Limits::default());
+    let server = start(TransportLimits::default());
     let sender = connect(server.address).await;
     let answer = call(&sender, "/test.Echo/Put", framed(&put_request("k", 1000))).await;
     assert_eq!((answer.http, answer.revisions()), (200, vec![1000]));
@@ -201,7 +209,7 @@ async fn unary_call_gets_one_message_and_trailers() {
 
 #[tokio::test]
 async fn rejections_are_sent_in_the_headers() {
-    let server = start(Limits { receive: 100, ..Limits::default() });
+    let server = start(TransportLimits { receive: 100, ..TransportLimits::default() });
     let sender = connect(server.address).await;
     let put = |body| call(&sender, "/test.Echo/Put", body);
     put(framed(&put_request("", 0)))
@@ -237,7 +245,7 @@ async fn rejections_are_sent_in_the_headers() {
 
 #[tokio::test]
 async fn non_grpc_requests_are_rejected() {
-    let server = start(Limits::default());
+    let server = start(TransportLimits::default());
     let sender = connect(server.address).await;
     let path = "/test.Echo/Put";
     let body = || framed(&put_request("k", 3));
@@ -270,7 +278,7 @@ async fn non_grpc_requests_are_rejected() {
 
 #[tokio::test]
 async fn metadata_timeouts_and_encodings_are_honored() {
-    let server = start(Limits { receive: 1000, ..Limits::default() });
+    let server = start(TransportLimits { receive: 1000, ..TransportLimits::default() });
     let sender = connect(server.address).await;
     let put = |extra: (&'static str, &'static str), body: Vec<u8>| {
         let sender = sender.clone();
@@ -319,7 +327,7 @@ async fn metadata_timeouts_and_encodings_are_honored() {
 
 #[tokio::test]
 async fn second_message_of_a_unary_call_is_ignored() {
-    let server = start(Limits::default());
+    let server = start(TransportLimits::default());
     let sender = connect(server.address).await;
     let twice = [framed(&put_request("k", 1)), framed(&put_request("", 2))].concat();
     assert_eq!(call(&sender, "/test.Echo/Put", twice).await.revisions(), [1]);
@@ -337,7 +345,7 @@ async fn second_message_of_a_unary_call_is_ignored() {
 
 #[tokio::test]
 async fn reply_stream_ends_with_its_status() {
-    let server = start(Limits::default());
+    let server = start(TransportLimits::default());
     let sender = connect(server.address).await;
     let count = |limit, revision| {
         let request = framed(&RangeRequest { limit, revision, ..RangeRequest::default() });
@@ -369,7 +377,7 @@ async fn reply_stream_ends_with_its_status() {
 
 #[tokio::test]
 async fn bidirectional_stream_runs_until_the_server_stops() {
-    let server = start(Limits::default());
+    let server = start(TransportLimits::default());
     let mut sender = connect(server.address).await;
     let (answer, mut body) =
         sender.send_request(request("/test.Echo/Echo", "POST", &[GRPC]), false).unwrap();
@@ -398,7 +406,7 @@ async fn bidirectional_stream_runs_until_the_server_stops() {
 
 #[tokio::test]
 async fn handler_sees_the_end_of_the_request_stream() {
-    let server = start(Limits::default());
+    let server = start(TransportLimits::default());
     let sender = connect(server.address).await;
     let body: Vec<u8> =
         (1..=3).flat_map(|lease| framed(&PutRequest { lease, ..PutRequest::default() })).collect();
@@ -407,7 +415,7 @@ async fn handler_sees_the_end_of_the_request_stream() {
 
 #[tokio::test]
 async fn client_that_does_not_read_blocks_only_its_own_handler() {
-    let server = start(Limits::default());
+    let server = start(TransportLimits::default());
     let mut sender = connect(server.address).await;
     let endless = framed(&RangeRequest { limit: i64::MAX, ..RangeRequest::default() });
     let (answer, mut body) =
@@ -425,7 +433,7 @@ async fn client_that_does_not_read_blocks_only_its_own_handler() {
 
 #[tokio::test]
 async fn timers_fire_while_the_client_does_not_read() {
-    let server = start(Limits::default());
+    let server = start(TransportLimits::default());
     let sender = connect(server.address).await;
     let calls = [("Impatient", "1H", "0"), ("Endless", "1S", "4")];
     for ((method, timeout, status), ended) in calls.into_iter().zip(&ENDED) {
@@ -441,7 +449,7 @@ async fn timers_fire_while_the_client_does_not_read() {
 
 #[tokio::test]
 async fn memory_for_incomplete_messages_is_limited() {
-    let server = start(Limits { unfinished: 1 << 20, ..Limits::default() });
+    let server = start(TransportLimits { unfinished: 1 << 20, ..TransportLimits::default() });
     let sender = connect(server.address).await;
     let (mut answers, mut bodies) = (Vec::new(), Vec::new());
     for _ in 0..40 {
@@ -481,7 +489,7 @@ async fn memory_for_incomplete_messages_is_limited() {
 
 #[test]
 fn http_1_is_answered_on_the_same_port() {
-    let server = start(Limits::default());
+    let server = start(TransportLimits::default());
     let mut stream = std::net::TcpStream::connect(server.address).unwrap();
     stream.write_all(b"GET /health HTTP/1.1\r\nhost: x\r\nconnection: close\r\n\r\n").unwrap();
     let mut answer = String::new();
@@ -492,7 +500,7 @@ fn http_1_is_answered_on_the_same_port() {
 
 #[test]
 fn invalid_bytes_close_only_their_own_connection() {
-    let server = start(Limits::default());
+    let server = start(TransportLimits::default());
     let mut noise = Vec::from(&b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"[..]);
     noise.extend((0..5000u32).map(|at| (at.wrapping_mul(2_654_435_761) >> 13) as u8));
     for head in [0, 3, 24] {
@@ -601,7 +609,7 @@ impl OldClient {
 /// The changing timeouts evict the authority from the client's table, so the client sends it again.
 #[test]
 fn path_as_authority_is_accepted_every_time_it_is_sent() {
-    let server = start(Limits::default());
+    let server = start(TransportLimits::default());
     let mut client = OldClient::connect(server.address);
     let literal: Vec<_> = (1..=300)
         .filter(|bytes| {

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use etcdkit::bolt::{Bucket, Error, Reader, Tx};
-use etcdkit::testing::disk::{Image, Mapped, Memory, Positioned, open_read_only};
+use etcdkit::testing::disk::{Image, Mapped, MemoryImage, Positioned, open_read_only};
 use proptest::prelude::*;
 
 use crate::support::bolt_builder::{self, Builder, Content};
@@ -61,7 +61,7 @@ fn every_access_method_reads_the_same_snapshot() {
     let path = bolt_fixture("compacted-3.6.14.snapshot.db");
     let mapped = Mapped::new(&path, &open_read_only(&path).unwrap()).unwrap();
     let positioned = Positioned::new(&path, open_read_only(&path).unwrap()).unwrap();
-    let memory = Memory { name: path.clone(), content: std::fs::read(&path).unwrap() };
+    let memory = MemoryImage { name: path.clone(), content: std::fs::read(&path).unwrap() };
     let images: [&dyn Image; 3] = [&mapped, &positioned, &memory];
     let all = images.map(|image| read_all(&Reader::open(image).unwrap().tx()).unwrap());
     assert_eq!(all[0], all[1]);
@@ -93,7 +93,7 @@ proptest! {
             (b"a".to_vec(), bolt_builder::rows(2)),
             (b"key".to_vec(), bolt_builder::rows(count)),
         ].into();
-        let memory = Memory { name: "db".into(), content: bolt_builder::file(&content, fan) };
+        let memory = MemoryImage { name: "db".into(), content: bolt_builder::file(&content, fan) };
         let tx = Reader::open(&memory).unwrap().tx();
         let all = read_all(&tx).unwrap();
         for (name, rows) in &content {
@@ -147,7 +147,7 @@ fn cycles_and_shared_pages_are_errors() {
     let root = builder.page(true, &[(1, b"key", &value)]);
     builder.meta(0, root, u64::MAX, builder.hwm());
     builder.meta(1, root, u64::MAX, builder.hwm());
-    let mut memory = Memory { name: "db".into(), content: builder.pages };
+    let mut memory = MemoryImage { name: "db".into(), content: builder.pages };
     exercise(&memory);
     let tx = Reader::open(&memory).unwrap().tx();
     let bucket = tx.bucket(b"key").unwrap().unwrap();
@@ -169,13 +169,13 @@ fn cycles_and_shared_pages_are_errors() {
 fn truncation_anywhere_does_not_panic() {
     let intact = small();
     for length in (0..intact.len()).step_by(64) {
-        exercise(&Memory { name: "db".into(), content: intact[..length].to_vec() });
+        exercise(&MemoryImage { name: "db".into(), content: intact[..length].to_vec() });
     }
 }
 
 fn flip_every(step: usize) {
     let intact = small();
-    let mut memory = Memory { name: "db".into(), content: intact.clone() };
+    let mut memory = MemoryImage { name: "db".into(), content: intact.clone() };
     for at in (0..intact.len()).step_by(step) {
         for mask in [0x01, 0x80, 0xff] {
             memory.content[at] ^= mask;
@@ -204,10 +204,10 @@ fn manual_long_no_byte_flip_panics() {
 
 #[test]
 fn invalid_file_reports_both_meta_pages() {
-    let memory = Memory { name: "db".into(), content: Vec::new() };
+    let memory = MemoryImage { name: "db".into(), content: Vec::new() };
     let error = Reader::open(&memory).unwrap_err().to_string();
     assert_eq!(error, "db: expected a bbolt database, found an empty file");
-    let memory = Memory { name: "db".into(), content: vec![7; 8192] };
+    let memory = MemoryImage { name: "db".into(), content: vec![7; 8192] };
     let error = Reader::open(&memory).unwrap_err().to_string();
     assert_eq!(
         error,

@@ -2,13 +2,13 @@
 
 use etcdkit::bolt::check::{Problem, Report, check};
 use etcdkit::bolt::{Fault, Pgid};
-use etcdkit::testing::disk::Memory;
+use etcdkit::testing::disk::MemoryImage;
 
 use crate::support::bolt_builder::{self, Builder, Content, PAGE};
 use crate::support::fixtures::bolt_fixture;
 
 fn checked(content: Vec<u8>) -> Report {
-    check(&Memory { name: "db".into(), content }).unwrap()
+    check(&MemoryImage { name: "db".into(), content }).unwrap()
 }
 
 /// Returns one line per finding.

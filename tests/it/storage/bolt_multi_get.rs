@@ -9,8 +9,10 @@ use etcdkit::mvcc::Revision;
 use etcdkit::pb::etcdserverpb::RangeRequest;
 use etcdkit::testing::bolt::{Db, Options, Reader, Root};
 use etcdkit::testing::disk::simulator::Random;
-use etcdkit::testing::disk::{Memory, OnDisk, Positioned, open_read_only};
-use etcdkit::testing::store::{End, KeyRange, Loaded, RangeItem, View, WalkOutcome, load};
+use etcdkit::testing::disk::{MemoryImage, OnDisk, Positioned, open_read_only};
+use etcdkit::testing::store::{
+    End, KeyRange, LoadedStore, RangeItem, StoreView, WalkOutcome, load,
+};
 use proptest::prelude::*;
 
 use crate::support::bolt_builder::{self, Content};
@@ -55,7 +57,7 @@ proptest! {
             (b"a".to_vec(), bolt_builder::rows(2)),
             (b"key".to_vec(), rows(seed, count)),
         ].into();
-        let image = Memory { name: "db".into(), content: bolt_builder::file(&content, fan) };
+        let image = MemoryImage { name: "db".into(), content: bolt_builder::file(&content, fan) };
         let tx = Reader::open(&image).unwrap().tx();
         let bucket = tx.bucket(b"key").unwrap().unwrap();
         let mut keys: Vec<Vec<u8>> = content[&b"key"[..]].keys().cloned().collect();
@@ -103,7 +105,7 @@ fn damaged_tree_never_lends_another_row() {
     let content: Content = [(b"key".to_vec(), rows.clone())].into();
     let whole = bolt_builder::file(&content, 4);
     let keys = shuffled(rows.keys().cloned().collect(), 3);
-    let mut image = Memory { name: "db".into(), content: whole.clone() };
+    let mut image = MemoryImage { name: "db".into(), content: whole.clone() };
     let (mut lent, mut withheld) = (0, 0);
     // Skip overflow pages. Damage there can change a key undetectably.
     let has_header =
@@ -135,7 +137,7 @@ fn damaged_tree_never_lends_another_row() {
 }
 
 /// Builds a store with a multi-level tree on disk, further rows in memory, and some deleted keys.
-fn filled_store(dir: &Path) -> Loaded {
+fn filled_store(dir: &Path) -> LoadedStore {
     let options = Options { create: Some(0o600), ..Options::default() };
     let db = Db::open(&OnDisk::default(), &dir.join("db"), &options).unwrap();
     let mut loaded = load(db, options).unwrap();
@@ -163,7 +165,7 @@ fn filled_store(dir: &Path) -> Loaded {
     loaded
 }
 
-fn found(view: &View, at: i64) -> Vec<RangeItem<'_>> {
+fn found(view: &StoreView, at: i64) -> Vec<RangeItem<'_>> {
     let mut found = Vec::new();
     let walked = view.walk(KeyRange::all(), at, |key| {
         found.push(key);
@@ -174,7 +176,11 @@ fn found(view: &View, at: i64) -> Vec<RangeItem<'_>> {
 }
 
 /// Reads up to `limit` of the keys in one batch.
-fn read_batched(view: &View, keys: &[RangeItem<'_>], limit: usize) -> Result<Vec<Vec<u8>>, String> {
+fn read_batched(
+    view: &StoreView,
+    keys: &[RangeItem<'_>],
+    limit: usize,
+) -> Result<Vec<Vec<u8>>, String> {
     let mut rows = Vec::new();
     let read = view.encoded_each(keys, |key, row| {
         assert_eq!(key.key, keys[rows.len()].key);

@@ -4,7 +4,9 @@ use std::collections::BTreeMap;
 use std::path::Path;
 use std::sync::Arc;
 
-use etcdkit::testing::bolt::{Bulk, Db, Options, Root, Snapshot, Tx, WriteError, check};
+use etcdkit::testing::bolt::{
+    BulkBuilder, CommitSnapshot, Db, Options, Root, Tx, WriteError, check,
+};
 use etcdkit::testing::disk::simulator::{Random, Simulator, each_seed};
 use etcdkit::testing::disk::{Handle, InMemory, OnDisk, Open, Storage};
 use proptest::prelude::*;
@@ -147,7 +149,7 @@ proptest! {
         let path = Path::new("db");
         let mut db = Db::open(&storage, path, &options()).unwrap();
         let mut model = Model::new();
-        let mut pinned: Vec<(Snapshot, Model)> = Vec::new();
+        let mut pinned: Vec<(CommitSnapshot, Model)> = Vec::new();
         for (index, (changes, pin, reopen)) in transactions.iter().enumerate() {
             let list = expand(&mut model, changes);
             write(&mut db, &list).unwrap();
@@ -211,7 +213,7 @@ proptest! {
 
 fn bulk(storage: &dyn Storage, path: &Path, model: &Model, page_size: u32) -> Arc<dyn Handle> {
     let file = storage.open(path, Open::New(0o600)).unwrap();
-    let mut bulk = Bulk::new(Arc::clone(&file), page_size);
+    let mut bulk = BulkBuilder::new(Arc::clone(&file), page_size);
     for (name, rows) in model {
         bulk.bucket(name.as_bytes(), 0).unwrap();
         for (key, value) in rows {
@@ -227,7 +229,7 @@ fn bulk(storage: &dyn Storage, path: &Path, model: &Model, page_size: u32) -> Ar
 fn bulk_load_writes_valid_meta_pages_for_any_transaction_id() {
     for txid in 0..4 {
         let (storage, path) = (InMemory::new(), Path::new("bulk"));
-        Bulk::new(storage.open(path, Open::New(0o600)).unwrap(), 4096).finish(txid).unwrap();
+        BulkBuilder::new(storage.open(path, Open::New(0o600)).unwrap(), 4096).finish(txid).unwrap();
         assert_valid(&storage, path);
     }
 }
@@ -236,7 +238,7 @@ fn bulk_load_writes_valid_meta_pages_for_any_transaction_id() {
 fn bulk_load_rejects_unordered_keys() {
     let storage = InMemory::new();
     let file = storage.open(Path::new("bulk"), Open::New(0o600)).unwrap();
-    let mut bulk = Bulk::new(file, 4096);
+    let mut bulk = BulkBuilder::new(file, 4096);
     bulk.bucket(b"key", 0).unwrap();
     bulk.put(b"b", b"").unwrap();
     for key in [&b"b"[..], b"a"] {
@@ -401,12 +403,12 @@ fn manual_long_after_a_crash_at_any_operation_ten_thousand_seeds() {
 
 #[test]
 fn after_a_failed_write_or_sync_nothing_is_written() {
-    use etcdkit::testing::disk::simulator::Fault;
+    use etcdkit::testing::disk::simulator::DiskFault;
     let history = history(5);
     let whole = Simulator::new(5);
     run(&whole, &history);
     for operation in 3..whole.operations() {
-        for fault in [Fault::NoSpace, Fault::Io, Fault::Short] {
+        for fault in [DiskFault::NoSpace, DiskFault::Io, DiskFault::Short] {
             let storage = Simulator::new(operation);
             storage.fail_at(operation, fault);
             let Ok(mut db) = Db::open(&storage, Path::new("db"), &options()) else { continue };

@@ -5,11 +5,11 @@ use std::sync::Arc;
 
 use etcdkit::pb::raftpb::ConfState;
 use etcdkit::testing::disk::simulator::each_seed;
-use etcdkit::testing::disk::{InMemory, Memory, Open, Simulator, Storage};
+use etcdkit::testing::disk::{InMemory, MemoryImage, Open, Simulator, Storage};
 use etcdkit::testing::pb::write::Release;
 use etcdkit::testing::snap::{
-    Member, Membership, Snap, SnapName, Store, choose, encode, generate, purge, release_databases,
-    remove_leftovers, save, update_membership,
+    Member, Snap, SnapName, Store, V2Membership, choose, encode, generate, purge,
+    release_databases, remove_leftovers, save, update_membership,
 };
 
 use crate::support::fixtures;
@@ -17,7 +17,7 @@ use crate::support::fixtures;
 fn fixture(name: &str) -> (Vec<u8>, Snap) {
     let path = fixtures::fixture("snap").join(name);
     let content = std::fs::read(&path).unwrap_or_else(|error| panic!("{name}: {error}"));
-    let snap = Snap::from_image(&Memory { name: path, content: content.clone() }).unwrap();
+    let snap = Snap::from_image(&MemoryImage { name: path, content: content.clone() }).unwrap();
     (content, snap)
 }
 
@@ -59,7 +59,7 @@ fn generated_store_matches_etcd() {
         if name.starts_with("3.5") {
             continue; // etcd 3.5 keeps its v2 store instead of generating one.
         }
-        let json = generate(&Membership::from(&store), release);
+        let json = generate(&V2Membership::from(&store), release);
         let text = String::from_utf8(json.clone()).unwrap();
         assert_eq!(text, String::from_utf8_lossy(snap.json()), "{name}");
         assert!(reencode(&snap, &json, release) == content, "{name}");
@@ -69,7 +69,7 @@ fn generated_store_matches_etcd() {
 fn read(json: &[u8]) -> Store {
     let name = SnapName { term: 1, index: 1 };
     let content = encode(name, json, &ConfState::default(), Release::V3_5);
-    Snap::from_image(&Memory { name: "1.snap".into(), content }).unwrap().store().unwrap()
+    Snap::from_image(&MemoryImage { name: "1.snap".into(), content }).unwrap().store().unwrap()
 }
 
 #[test]
@@ -83,14 +83,14 @@ fn generated_store_reads_back() {
     };
     let mut members = vec![member(1, false), member(0xffff_ffff_ffff_ffff, true)];
     let removed: Vec<u64> = (5..1500).collect();
-    let membership = Membership { members: &members, removed: &removed, version: Some("3.6.0") };
+    let membership = V2Membership { members: &members, removed: &removed, version: Some("3.6.0") };
     let store = read(&generate(&membership, Release::V3_6));
     assert_eq!(store.current_index, 2 + 1 + 1495 + 1);
     assert_eq!((store.version.as_deref(), &store.removed), (Some("3.6.0"), &removed));
     // A member's name is only stored together with its client URLs.
     members[1].name.clear();
     assert_eq!(store.members, members);
-    let empty = Membership { members: &[], removed: &[], version: None };
+    let empty = V2Membership { members: &[], removed: &[], version: None };
     let store = read(&generate(&empty, Release::V3_5));
     assert_eq!(store, Store::default());
 }
@@ -101,7 +101,7 @@ fn carried_store_keeps_unknown_data() {
     let old = snap.store().unwrap();
     assert_eq!(old.user_keys.len(), 6);
     let file = Path::new("old.snap");
-    let same = update_membership(file, snap.json(), &Membership::from(&old)).unwrap();
+    let same = update_membership(file, snap.json(), &V2Membership::from(&old)).unwrap();
     assert!(same == snap.json(), "the same membership leaves every byte");
 
     let mut now = old.clone();
@@ -111,7 +111,7 @@ fn carried_store_keeps_unknown_data() {
     now.members.insert(0, added);
     now.removed.push(7);
     now.version = Some("3.5.0".into());
-    let json = update_membership(file, snap.json(), &Membership::from(&now)).unwrap();
+    let json = update_membership(file, snap.json(), &V2Membership::from(&now)).unwrap();
     let found = read(&json);
     assert_eq!(found.current_index, old.current_index + 5, "each change takes an index");
     assert_eq!(Store { current_index: old.current_index, ..found }, now);
@@ -128,12 +128,12 @@ fn carried_store_keeps_unknown_data() {
     assert_eq!(from(&after, "\"Stats\""), from(&before, "\"Stats\""));
 
     now.members.remove(0);
-    let removed = update_membership(file, after.as_bytes(), &Membership::from(&now)).unwrap();
+    let removed = update_membership(file, after.as_bytes(), &V2Membership::from(&now)).unwrap();
     assert_eq!(read(&removed).members, now.members);
 
     for broken in ["", "{}", "{\"Root\":{}}", "{\"Root\":{\"Children\":{}}}", "[]"] {
         assert!(
-            update_membership(file, broken.as_bytes(), &Membership::from(&now)).is_err(),
+            update_membership(file, broken.as_bytes(), &V2Membership::from(&now)).is_err(),
             "{broken}"
         );
     }

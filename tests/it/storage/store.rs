@@ -10,7 +10,8 @@ use etcdkit::testing::disk::simulator::{Random, Simulator, each_seed};
 use etcdkit::testing::disk::{InMemory, OnDisk, Storage};
 use etcdkit::testing::mvcc::{HashKv, KeyIndex, KeyValue, RowKey};
 use etcdkit::testing::store::{
-    Background, Counting, Defrag, End, Error, Job, KeyRange, Loaded, Pace, View, Writer, load,
+    Background, BatchLimits, CommitJob, Counting, Defrag, End, Error, KeyRange, LoadedStore,
+    StoreView, StoreWriter, load,
 };
 use proptest::prelude::*;
 use rustix::io::Errno;
@@ -124,7 +125,7 @@ fn step() -> impl Strategy<Value = Step> {
 }
 
 /// Applies an entry to the store and, if there is one, to the model.
-fn apply(writer: &mut Writer, model: Option<&mut Model>, entry: &Entry) {
+fn apply(writer: &mut StoreWriter, model: Option<&mut Model>, entry: &Entry) {
     let mut ignored = Model { revision: writer.revision(), ..Model::new() };
     ignored.compacted = writer.compacted();
     ignored.leases = writer.leases().iter().map(|lease| lease.id).collect();
@@ -201,7 +202,7 @@ fn apply(writer: &mut Writer, model: Option<&mut Model>, entry: &Entry) {
 
 /// Returns the visited keys of a range at a revision, and the total count.
 fn read_range(
-    view: &View,
+    view: &StoreView,
     range: KeyRange<'_>,
     at: i64,
     limit: u64,
@@ -221,7 +222,7 @@ fn read_range(
     (found, answer.count)
 }
 
-fn compare(view: &View, model: &Model, range: KeyRange<'_>, at: i64, limit: u64) {
+fn compare(view: &StoreView, model: &Model, range: KeyRange<'_>, at: i64, limit: u64) {
     let expected = model.range(range, at);
     let (found, count) = read_range(view, range, at, limit);
     let visited = if limit == 0 { expected.len() } else { expected.len().min(limit as usize) };
@@ -236,9 +237,9 @@ fn compare(view: &View, model: &Model, range: KeyRange<'_>, at: i64, limit: u64)
 }
 
 /// Compares the changes since `from`. At the compaction revision, only each key's last one counts.
-fn compare_changes(view: &View, model: &Model, from: i64) {
+fn compare_changes(view: &StoreView, model: &Model, from: i64) {
     let mut found = Vec::new();
-    let note = |change: etcdkit::testing::store::Change<'_>| {
+    let note = |change: etcdkit::testing::store::StoreChange<'_>| {
         let record = KeyValue::decode(change.record).unwrap();
         let value = (!change.tombstone).then(|| (record.value.to_vec(), record.lease));
         found.push((change.revision, (change.revision.main, record.key.to_vec(), value)));
@@ -267,18 +268,18 @@ fn compare_changes(view: &View, model: &Model, from: i64) {
 
 struct World {
     storage: Arc<dyn Storage>,
-    loaded: Loaded,
+    loaded: LoadedStore,
     log: Vec<Entry>,
-    job: Option<Job>,
+    job: Option<CommitJob>,
     defrag: Option<Defrag>,
 }
 
-fn open(storage: &dyn Storage) -> Result<Loaded, Error> {
+fn open(storage: &dyn Storage) -> Result<LoadedStore, Error> {
     let options =
         Options { create: Some(0o600), reserve: 1 << 16, headroom: 1 << 13, ..Options::default() };
     let db = Db::open(storage, Path::new("db"), &options)?;
     let mut loaded = load(db, options)?;
-    loaded.committer.set_pace(Pace { compact_rows: 7, ..Pace::default() });
+    loaded.committer.set_pace(BatchLimits { compact_rows: 7, ..BatchLimits::default() });
     assert_eq!(loaded.warnings, Vec::<String>::new());
     Ok(loaded)
 }
@@ -340,7 +341,7 @@ impl World {
 
     /// Finishes all commits and compactions, and checks HashKV against the rows in the file.
     fn settle(&mut self) {
-        let Loaded { writer, committer, .. } = &mut self.loaded;
+        let LoadedStore { writer, committer, .. } = &mut self.loaded;
         if let Some(job) = self.job.take() {
             committer.commit(job).unwrap();
         }
@@ -386,7 +387,7 @@ proptest! {
         let mut world = World::new(Arc::new(InMemory::new())).unwrap();
         let mut model = Model::new();
         let mut visible = model.clone();
-        let mut held: Vec<(Arc<View>, Model)> = Vec::new();
+        let mut held: Vec<(Arc<StoreView>, Model)> = Vec::new();
         for step in &steps {
             match step {
                 Step::Apply(entry) => world.apply(&mut model, entry),
@@ -536,7 +537,7 @@ fn readers_see_whole_transactions_during_commits_compactions_and_defrags() {
     let storage: Arc<dyn Storage> = Arc::new(OnDisk::default());
     let options = Options { create: Some(0o600), ..Options::default() };
     let db = Db::open(&*storage, &dir.path().join("db"), &options).unwrap();
-    let Loaded { mut writer, committer, .. } = load(db, options).unwrap();
+    let LoadedStore { mut writer, committer, .. } = load(db, options).unwrap();
     let background = Background::start(committer, |_| {}).unwrap();
     let stop = std::sync::atomic::AtomicBool::new(false);
     std::thread::scope(|scope| {
@@ -614,7 +615,7 @@ fn failed_defrag_removes_its_copy_and_commits_continue() {
     let memory = InMemory::new();
     let storage =
         with_faults(Arc::new(memory.clone()), Arc::clone(&full) as Arc<dyn FaultInjector>);
-    let Loaded { mut writer, committer, .. } = open(&*storage).unwrap();
+    let LoadedStore { mut writer, committer, .. } = open(&*storage).unwrap();
     let background = Background::start(committer, |_| {}).unwrap();
     // Puts a key, and returns its job as soon as the previous job is committed.
     let mut job = |key: &[u8]| {
@@ -654,10 +655,10 @@ fn compaction_finishes_under_constant_writes_and_concurrent_defrags_succeed() {
     let storage: Arc<dyn Storage> = Arc::new(OnDisk::default());
     let options = Options { create: Some(0o600), ..Options::default() };
     let db = Db::open(&*storage, &dir.path().join("db"), &options).unwrap();
-    let Loaded { mut writer, mut committer, .. } = load(db, options).unwrap();
-    committer.set_pace(Pace { compact_rows: 50, ..Pace::default() });
+    let LoadedStore { mut writer, mut committer, .. } = load(db, options).unwrap();
+    committer.set_pace(BatchLimits { compact_rows: 50, ..BatchLimits::default() });
     let background = Background::start(committer, |_| {}).unwrap();
-    let put = |writer: &mut Writer| {
+    let put = |writer: &mut StoreWriter| {
         let mut txn = writer.txn();
         txn.put(b"k", b"v", 0);
         txn.finish();
@@ -697,7 +698,7 @@ fn idle_writer_removes_compacted_keys_from_the_index() {
     let storage: Arc<dyn Storage> = Arc::new(OnDisk::default());
     let options = Options { create: Some(0o600), ..Options::default() };
     let db = Db::open(&*storage, &dir.path().join("db"), &options).unwrap();
-    let Loaded { mut writer, mut committer, .. } = load(db, options).unwrap();
+    let LoadedStore { mut writer, mut committer, .. } = load(db, options).unwrap();
     assert_eq!(writer.untidy(), None);
     let mut txn = writer.txn();
     (0..KEYS).for_each(|at| txn.put(&at.to_be_bytes(), b"v", 0));
@@ -732,7 +733,7 @@ fn idle_writer_removes_compacted_keys_from_the_index() {
 fn pages_at_an_old_revision_count_each_changed_key_a_few_times() {
     const KEYS: u64 = 20_000;
     const PAGE: usize = 200;
-    let Loaded { mut writer, .. } = open(&InMemory::default()).unwrap();
+    let LoadedStore { mut writer, .. } = open(&InMemory::default()).unwrap();
     let mut txn = writer.txn();
     (0..KEYS).step_by(2).for_each(|at| txn.put(&at.to_be_bytes(), b"old", 0));
     let even = txn.finish();

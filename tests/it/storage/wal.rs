@@ -1,7 +1,7 @@
 //! Tests of the WAL reader and checker on etcd's logs, intact and damaged.
 
 use etcdkit::snap::Snap;
-use etcdkit::testing::disk::Memory;
+use etcdkit::testing::disk::MemoryImage;
 use etcdkit::wal::{
     Cursor, Fault, Report, Segment, SegmentName, Severity, Start, Wal, check, read_all,
     valid_snapshots,
@@ -13,7 +13,7 @@ use crate::support::fixtures::read_fixture;
 fn wal(segments: Vec<(u64, Vec<u8>)>) -> Wal {
     let open = |(sequence, (index, content))| {
         let name = SegmentName { sequence, index };
-        let image = Memory { name: name.to_string().into(), content };
+        let image = MemoryImage { name: name.to_string().into(), content };
         Segment::new(name, Box::new(image))
     };
     Wal::new((0..).zip(segments).map(open).collect())
@@ -236,7 +236,7 @@ fn zeroed_sector_before_a_later_batch_is_damage() {
 fn snap_file_of_3_5_1_decodes_with_its_store() {
     let name = "0000000000000002-00000000000002ca.snap";
     let content = read_fixture(&format!("snap/3.5.1-snapped-{name}"));
-    let image = Memory { name: name.into(), content };
+    let image = MemoryImage { name: name.into(), content };
     let snap = Snap::from_image(&image).unwrap();
     assert_eq!((snap.term, snap.index), (2, 0x2ca));
     let store = snap.store().unwrap();

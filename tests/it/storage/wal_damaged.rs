@@ -5,7 +5,7 @@
 use std::time::Instant;
 
 use etcdkit::inspect::logs::{Log, each_entry};
-use etcdkit::testing::disk::Memory;
+use etcdkit::testing::disk::MemoryImage;
 use etcdkit::testing::pb::{fields, json, text, wire};
 use etcdkit::wal::{Fault, Segment, SegmentName, Start, Wal, check};
 
@@ -15,7 +15,7 @@ use crate::support::fixtures::read_fixture;
 fn dump(bytes: &[u8]) {
     etcdkit::testing::fuzzing::wal(bytes);
     let name = SegmentName { sequence: 0, index: 0 };
-    let image = Memory { name: "input".into(), content: bytes.to_vec() };
+    let image = MemoryImage { name: "input".into(), content: bytes.to_vec() };
     let log = Log::of(Wal::new(vec![Segment::new(name, Box::new(image))]));
     let Ok(summary) = log.summarize(Start::default()) else { return };
     let request = &fields::ETCDSERVERPB_INTERNALRAFTREQUEST;
@@ -131,7 +131,7 @@ fn false_frames_do_not_slow_the_search() {
         content.extend(decoy);
     }
     let name = SegmentName { sequence: 0, index: 0 };
-    let image = Memory { name: "decoys".into(), content };
+    let image = MemoryImage { name: "decoys".into(), content };
     let report = check(&Wal::new(vec![Segment::new(name, Box::new(image))]));
     // Two consecutive false frames count as hidden records.
     assert!(report.findings.iter().any(|found| matches!(found.fault, Fault::Hidden { .. })));
@@ -144,7 +144,7 @@ fn findings_beyond_the_limit_are_only_counted() {
         |kind: u8| [&[4, 0, 0, 0, 0, 0, 0, 0x84][..], &[8, kind, 16, 0, 0, 0, 0, 0]].concat();
     let content = [frame(4), frame(9).repeat(100_000)].concat();
     let name = SegmentName { sequence: 0, index: 0 };
-    let image = Memory { name: "wal/0.wal".into(), content };
+    let image = MemoryImage { name: "wal/0.wal".into(), content };
     let report = check(&Wal::new(vec![Segment::new(name, Box::new(image))]));
     assert_eq!(report.findings.len(), 1001);
     // The total includes one finding for the missing snapshot record.

@@ -5,11 +5,11 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 
 use etcdkit::pb::raftpb::{ConfState, HardState};
-use etcdkit::testing::disk::simulator::{Fault, Random, each_seed};
-use etcdkit::testing::disk::{InMemory, Memory, Open, Simulator, Storage};
+use etcdkit::testing::disk::simulator::{DiskFault, Random, each_seed};
+use etcdkit::testing::disk::{InMemory, MemoryImage, Open, Simulator, Storage};
 use etcdkit::testing::pb::write::Release;
 use etcdkit::testing::wal::{
-    self, Cursor, EncodeError, Entry, EntryKind, Metadata, Opened, Options, Preallocation,
+    self, Cursor, EncodeError, Entry, EntryKind, Metadata, OpenedWal, Options, Preallocation,
     RecordKind, Segment, SegmentName, SnapshotRecord, Start, Wal, WriteError, Writer,
 };
 use rustix::io::Errno;
@@ -52,7 +52,7 @@ impl OwnedEntry {
 }
 
 /// Returns the entries that no later entry has replaced.
-fn entries(opened: &Opened) -> Vec<OwnedEntry> {
+fn entries(opened: &OpenedWal) -> Vec<OwnedEntry> {
     let mut found = Vec::new();
     let mut cursor = Cursor::new(&opened.wal);
     while let Some(event) = cursor.next() {
@@ -82,7 +82,7 @@ fn rewriting_a_log_of_each_release_gives_the_same_bytes() {
             _ => panic!("{name}: unknown release"),
         };
         let content = std::fs::read(&path).unwrap();
-        let image = Memory { name: path, content: content.clone() };
+        let image = MemoryImage { name: path, content: content.clone() };
         let segment = SegmentName { sequence: 0, index: 0 };
         let log = Wal::new(vec![Segment::new(segment, Box::new(image))]);
         let storage: Arc<dyn Storage> = Arc::new(InMemory::new());
@@ -295,7 +295,7 @@ fn reopen(
         for name in names {
             let path = Path::new(WAL_DIR).join(&name.name);
             if let Some(parsed) = SegmentName::parse(name.name.to_str().unwrap()) {
-                let image = Memory { name: path.clone(), content: read(&path)? };
+                let image = MemoryImage { name: path.clone(), content: read(&path)? };
                 segments.push(Segment::new(parsed, Box::new(image)));
             }
         }
@@ -420,7 +420,8 @@ fn stopped_run(seed: u64, at: u64) {
 fn failing_run(seed: u64, at: u64) {
     let simulator = Simulator::new(seed);
     let (mut model, mut random) = (Model::default(), Random::new(seed));
-    let fault = [Fault::Io, Fault::NoSpace, Fault::Short][usize::try_from(at % 3).unwrap()];
+    let fault =
+        [DiskFault::Io, DiskFault::NoSpace, DiskFault::Short][usize::try_from(at % 3).unwrap()];
     simulator.fail_at(at, fault);
     let storage: Arc<dyn Storage> = Arc::new(simulator.clone());
     run_process(&storage, &mut model, &mut random, 40);

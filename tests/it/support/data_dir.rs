@@ -6,14 +6,14 @@ use std::sync::Arc;
 use etcdkit::disk::{OnDisk, Storage};
 use etcdkit::pb::raftpb::HardState;
 use etcdkit::testing::pb::write::Release;
-use etcdkit::testing::server::Options;
+use etcdkit::testing::server::ServerOptions;
 use etcdkit::testing::wal::{self, Entry, EntryKind, Start};
 
 use super::node::{options, put, serve};
 use super::runtime::block_on;
 
 /// Returns the options for a data directory with small files.
-pub(crate) fn small_options(dir: &Path, release: Release) -> Options {
+pub(crate) fn small_options(dir: &Path, release: Release) -> ServerOptions {
     let mut options = options(dir);
     options.new.release = release;
     options.segment_bytes = 1 << 17;
@@ -22,7 +22,7 @@ pub(crate) fn small_options(dir: &Path, release: Release) -> Options {
 }
 
 /// Creates a data directory with small files, on which a server has made one put.
-pub(crate) fn new_directory(release: Release) -> (tempfile::TempDir, Options) {
+pub(crate) fn new_directory(release: Release) -> (tempfile::TempDir, ServerOptions) {
     let dir = tempfile::tempdir().unwrap();
     let options = small_options(dir.path(), release);
     serve_puts(&options, 1);
@@ -34,7 +34,7 @@ pub(crate) fn disk() -> Arc<dyn Storage> {
 }
 
 /// Starts a server, makes `puts` puts, and stops it. Returns the last Raft index.
-pub(crate) fn serve_puts(options: &Options, puts: usize) -> u64 {
+pub(crate) fn serve_puts(options: &ServerOptions, puts: usize) -> u64 {
     let (node, running) = serve(options);
     for number in 0..puts {
         block_on(node.propose(put(&format!("key-{number}"), &"v".repeat(2000)))).unwrap();
@@ -45,26 +45,31 @@ pub(crate) fn serve_puts(options: &Options, puts: usize) -> u64 {
     last
 }
 
-pub(crate) fn db_of(options: &Options) -> PathBuf {
+pub(crate) fn db_of(options: &ServerOptions) -> PathBuf {
     options.data_dir.join("member/snap/db")
 }
 
-pub(crate) fn wal_of(options: &Options) -> PathBuf {
+pub(crate) fn wal_of(options: &ServerOptions) -> PathBuf {
     options.data_dir.join("member/wal")
 }
 
-pub(crate) fn segment(options: &Options) -> PathBuf {
+pub(crate) fn segment(options: &ServerOptions) -> PathBuf {
     wal_of(options).join("0000000000000000-0000000000000000.wal")
 }
 
 /// Appends committed entries to the WAL of a stopped server, and returns the last index.
-pub(crate) fn append(options: &Options, release: Release, kind: EntryKind, data: &[&[u8]]) -> u64 {
+pub(crate) fn append(
+    options: &ServerOptions,
+    release: Release,
+    kind: EntryKind,
+    data: &[&[u8]],
+) -> u64 {
     write(options, release, kind, data, true)
 }
 
 /// Like [`append`], but writes the hard state that commits the entries only if `committed` is set.
 pub(crate) fn write(
-    options: &Options,
+    options: &ServerOptions,
     release: Release,
     kind: EntryKind,
     data: &[&[u8]],

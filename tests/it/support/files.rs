@@ -45,7 +45,7 @@ pub(crate) fn edit_file(path: &Path, change: impl FnOnce(&mut Vec<u8>)) {
 }
 
 /// Opens the WAL of a stopped server for appending.
-pub(crate) fn open_wal(data_dir: &Path, release: Release) -> wal::Opened {
+pub(crate) fn open_wal(data_dir: &Path, release: Release) -> wal::OpenedWal {
     let storage: Arc<dyn Storage> = Arc::new(OnDisk::default());
     let options = wal::Options { ahead: wal::Preallocation::Never, ..wal::Options::new(release) };
     wal::open(&storage, &data_dir.join("member/wal"), wal::Start::default(), 0, &options).unwrap()

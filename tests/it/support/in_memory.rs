@@ -6,7 +6,8 @@ use std::sync::Arc;
 
 use etcdkit::testing::disk::{InMemory, Storage};
 use etcdkit::testing::server::{
-    self, Address, ListenerKind, Node, Options, Security, ServerBuilder, Serving, Socket,
+    self, BoundSocket, ListenAddress, ListenerKind, Security, ServerBuilder, ServerNode,
+    ServerOptions, Serving,
 };
 
 /// Listens on a random port. Dropping it stops the server, unless the test is panicking.
@@ -20,13 +21,13 @@ impl InMemoryServer {
         Self::start_with(|_, _| {})
     }
 
-    pub(crate) fn start_with(change: impl FnOnce(&mut Options, &mut ServerBuilder)) -> Self {
+    pub(crate) fn start_with(change: impl FnOnce(&mut ServerOptions, &mut ServerBuilder)) -> Self {
         let storage: Arc<dyn Storage> = Arc::new(InMemory::default());
-        let mut options = Options::new("data");
+        let mut options = ServerOptions::new("data");
         options.segment_bytes = 1 << 20;
-        let any = Address::Tcp("127.0.0.1:0".parse().unwrap());
-        let socket = Socket::bind(&any, false).unwrap();
-        let Address::Tcp(address) = socket.address().unwrap() else {
+        let any = ListenAddress::Tcp("127.0.0.1:0".parse().unwrap());
+        let socket = BoundSocket::bind(&any, false).unwrap();
+        let ListenAddress::Tcp(address) = socket.address().unwrap() else {
             unreachable!("the socket is TCP")
         };
         let mut builder = ServerBuilder::default();
@@ -40,7 +41,7 @@ impl InMemoryServer {
         Self { address, serving }
     }
 
-    pub(crate) fn node(&self) -> Node {
+    pub(crate) fn node(&self) -> ServerNode {
         self.serving.as_ref().unwrap().node().clone()
     }
 

@@ -5,15 +5,18 @@ use std::sync::Arc;
 
 use etcdkit::pb::etcdserverpb::PutRequest;
 use etcdkit::testing::disk::{OnDisk, Storage, Unsynced};
-use etcdkit::testing::server::{Node, Options, Running, WriteRequest, start};
+use etcdkit::testing::server::{ServerNode, ServerOptions, WriteRequest, WriteThreads, start};
 
-pub(crate) fn options(dir: &Path) -> Options {
-    Options { ahead: etcdkit::testing::wal::Preallocation::Never, ..Options::new(dir.join("data")) }
+pub(crate) fn options(dir: &Path) -> ServerOptions {
+    ServerOptions {
+        ahead: etcdkit::testing::wal::Preallocation::Never,
+        ..ServerOptions::new(dir.join("data"))
+    }
 }
 
 /// Starts a node without fsync, which can outlast the proposal timeout on a busy disk. The crash
 /// tests cover durability.
-pub(crate) fn serve(options: &Options) -> (Node, Running) {
+pub(crate) fn serve(options: &ServerOptions) -> (ServerNode, WriteThreads) {
     let storage: Arc<dyn Storage> = Arc::new(Unsynced(OnDisk::default()));
     start(&storage, options).unwrap().run(storage).unwrap()
 }

@@ -3,7 +3,7 @@
 use std::ops::ControlFlow;
 use std::path::PathBuf;
 
-use etcdkit::testing::store::{KeyRange, View};
+use etcdkit::testing::store::{KeyRange, StoreView};
 use serde_json::Value;
 
 use super::fixtures;
@@ -17,7 +17,7 @@ pub(crate) fn base64(text: &str) -> Vec<u8> {
 }
 
 /// Checks `view` against the recorded responses of a restarted etcd and the acknowledged writes.
-pub(crate) fn holds(view: &View, answers: &dyn Fn(&str) -> Option<String>, name: &str) {
+pub(crate) fn holds(view: &StoreView, answers: &dyn Fn(&str) -> Option<String>, name: &str) {
     let json = |file: &str| -> Value {
         serde_json::from_str(&answers(file).unwrap_or_else(|| panic!("{name}: no {file}"))).unwrap()
     };

@@ -45,17 +45,18 @@ impl Cluster for EtcdCluster {
 
 fn failure_of(best: &Candidate) -> Option<Error> {
     match &best.standing {
-        choice::Standing::Unconfirmed(error) | choice::Standing::Unreachable(error) => {
-            Some(error.clone().into())
-        }
+        choice::EndpointStanding::Unconfirmed(error)
+        | choice::EndpointStanding::Unreachable(error) => Some(error.clone().into()),
         _ => best.doubt().map(Error::Member),
     }
 }
 
 fn classify(candidate: Candidate) -> (String, Standing) {
     let standing = match candidate.standing {
-        choice::Standing::Current => Standing::Current,
-        choice::Standing::Silent | choice::Standing::Unreachable(_) => Standing::Silent,
+        choice::EndpointStanding::Current => Standing::Current,
+        choice::EndpointStanding::Silent | choice::EndpointStanding::Unreachable(_) => {
+            Standing::Silent
+        }
         _ => {
             if candidate.is_in_cluster() {
                 Standing::Responding

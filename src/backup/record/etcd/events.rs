@@ -12,7 +12,7 @@ use futures_util::stream::{self, StreamExt};
 
 use super::member::EtcdMember;
 use crate::backup::Error;
-use crate::backup::record::source::{Events, Member, Revisions};
+use crate::backup::record::source::{Events, MemberConnection, Revisions};
 use crate::client::{self, Code, PinnedWatch};
 use crate::pb::etcdserverpb::{WatchCreateRequest, WatchResponse};
 use crate::pb::mvccpb::KeyValue;

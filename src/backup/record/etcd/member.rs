@@ -10,7 +10,7 @@ use super::events::watch_after;
 use crate::backup::Error;
 use crate::backup::format::Hash;
 use crate::backup::record::source::{
-    Events, Member, MemberStatus, SCAN_TIMEOUT, STALL_TIMEOUT, add_row,
+    Events, MemberConnection, MemberStatus, SCAN_TIMEOUT, STALL_TIMEOUT, add_row,
 };
 use crate::base::diagnostic::Diagnostic;
 use crate::base::release::Version;
@@ -80,7 +80,7 @@ impl EtcdMember {
     }
 }
 
-impl Member for EtcdMember {
+impl MemberConnection for EtcdMember {
     fn endpoint(&self) -> &str {
         &self.endpoint
     }

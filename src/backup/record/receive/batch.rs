@@ -131,7 +131,7 @@ impl Batch {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::backup::Keyring;
+    use crate::backup::BackupKeyring;
     use crate::backup::format::decode;
     use crate::backup::record::part::Sealed;
 
@@ -145,7 +145,7 @@ mod tests {
     }
 
     fn seal(batch: &mut Batch, head: &Header) -> Sealed {
-        batch.cut(Header::default()).seal(head, &Keyring::default()).unwrap()
+        batch.cut(Header::default()).seal(head, &BackupKeyring::default()).unwrap()
     }
 
     #[test]

@@ -4,7 +4,7 @@ use std::collections::{HashMap, HashSet};
 
 use crate::backup::Error;
 use crate::backup::format::{Header, Lease};
-use crate::backup::record::source::Member;
+use crate::backup::record::source::MemberConnection;
 
 #[derive(Default)]
 pub(super) struct LeaseTracker {
@@ -39,7 +39,7 @@ impl LeaseTracker {
         self.ended = None;
     }
 
-    pub(super) async fn look_up(&mut self, member: &impl Member) -> Result<(), Error> {
+    pub(super) async fn look_up(&mut self, member: &impl MemberConnection) -> Result<(), Error> {
         if self.due.is_empty() {
             return Ok(());
         }
@@ -55,7 +55,7 @@ impl LeaseTracker {
     }
 
     /// Finds the leases that have no keys, and those that have ended.
-    pub(super) async fn list(&mut self, member: &impl Member) -> Result<(), Error> {
+    pub(super) async fn list(&mut self, member: &impl MemberConnection) -> Result<(), Error> {
         self.look_up(member).await?;
         let (revision, listed) = member.leases().await?;
         let listed: HashSet<_> = listed.into_iter().collect();

@@ -5,4 +5,4 @@ mod leases;
 mod receiver;
 mod reconnect;
 
-pub(super) use receiver::Receiver;
+pub(super) use receiver::ChangeReceiver;

@@ -16,12 +16,12 @@ use crate::backup::record::host::joined;
 use crate::backup::record::link::{Link, Watch};
 use crate::backup::record::part::Part;
 use crate::backup::record::peers::is_outvoted;
-use crate::backup::record::recorder::{MAX_RETRY_DELAY, Recorder, retry_delay};
+use crate::backup::record::recorder::{BackupRecorder, MAX_RETRY_DELAY, retry_delay};
 use crate::backup::record::source::{
-    Cluster, Events, Member, Revisions, SCAN_TIMEOUT, STALL_TIMEOUT, rejects_user,
+    Cluster, Events, MemberConnection, Revisions, SCAN_TIMEOUT, STALL_TIMEOUT, rejects_user,
 };
 use crate::backup::record::spool::Entry;
-use crate::backup::record::status::Failure;
+use crate::backup::record::status::FailedPart;
 
 /// The longest delay before a new lease is looked up.
 const TICK: Duration = Duration::from_millis(100);
@@ -34,8 +34,8 @@ const LAST_HASH_TIMEOUT: Duration = Duration::from_secs(5);
 const BUSY_RESPONSES: usize = 20;
 const COALESCE: Duration = Duration::from_millis(5);
 
-pub(in crate::backup::record) struct Receiver<'a, C: Cluster> {
-    recorder: &'a Recorder,
+pub(in crate::backup::record) struct ChangeReceiver<'a, C: Cluster> {
+    recorder: &'a BackupRecorder,
     cluster: &'a C,
     link: &'a Link<C::Member>,
     member: C::Member,
@@ -57,10 +57,10 @@ pub(in crate::backup::record) struct Receiver<'a, C: Cluster> {
     voted: Instant,
 }
 
-impl<'a, C: Cluster> Receiver<'a, C> {
+impl<'a, C: Cluster> ChangeReceiver<'a, C> {
     /// Prepares to receive the revisions after `start`.
     pub(in crate::backup::record) fn new(
-        recorder: &'a Recorder,
+        recorder: &'a BackupRecorder,
         cluster: &'a C,
         link: &'a Link<C::Member>,
         member: C::Member,
@@ -90,7 +90,7 @@ impl<'a, C: Cluster> Receiver<'a, C> {
 
     /// Returns when the uploader has asked for that, or when no member can continue the spool.
     ///
-    /// If this is canceled, [`Receiver::pass_on_remainder`] still has every revision.
+    /// If this is canceled, [`ChangeReceiver::pass_on_remainder`] still has every revision.
     pub(in crate::backup::record) async fn run(&mut self) {
         let Self { recorder, link, .. } = *self;
         let result = loop {
@@ -106,7 +106,7 @@ impl<'a, C: Cluster> Receiver<'a, C> {
             if started.elapsed() > MAX_RETRY_DELAY {
                 self.failures = 0;
             }
-            recorder.report_retry(Failure::Cluster, &error, &mut self.failures);
+            recorder.report_retry(FailedPart::Cluster, &error, &mut self.failures);
             link.set_watch(Watch::Reconnecting);
             let finish = async {
                 while !link.requests.borrow().finish {
@@ -130,7 +130,7 @@ impl<'a, C: Cluster> Receiver<'a, C> {
             sleep(retry_delay(self.failures)).await;
             let found = search(recorder, self.cluster, &self.member, &self.batch.passed_on).await;
             if let Search::Refused(error) | Search::Unreachable(error) = &found {
-                recorder.report_retry(Failure::Cluster, error, &mut self.failures);
+                recorder.report_retry(FailedPart::Cluster, error, &mut self.failures);
                 recorder.status.set_watch(Err(error));
             }
             link.set_watch(match found {

@@ -5,8 +5,8 @@ use crate::backup::format::State;
 use crate::backup::record::compare::Evidence;
 use crate::backup::record::index_lead::was_restored;
 use crate::backup::record::peers::is_outvoted;
-use crate::backup::record::recorder::Recorder;
-use crate::backup::record::source::{Cluster, Member, Standing, Vote, rejects_user};
+use crate::backup::record::recorder::BackupRecorder;
+use crate::backup::record::source::{Cluster, MemberConnection, Standing, Vote, rejects_user};
 
 pub(super) enum Search<M> {
     Found(M, Evidence),
@@ -17,7 +17,7 @@ pub(super) enum Search<M> {
 
 /// Tries each endpoint once. `previous` has sent the revisions up to `end`.
 pub(super) async fn search<C: Cluster>(
-    recorder: &Recorder,
+    recorder: &BackupRecorder,
     cluster: &C,
     previous: &C::Member,
     end: &State,
@@ -42,7 +42,7 @@ pub(super) async fn search<C: Cluster>(
 }
 
 async fn examine<C: Cluster>(
-    recorder: &Recorder,
+    recorder: &BackupRecorder,
     cluster: &C,
     vote: &Vote,
     endpoint: &str,

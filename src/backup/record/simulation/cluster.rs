@@ -17,11 +17,11 @@ use tokio::time::sleep;
 use crate::backup::Error;
 use crate::backup::format::Hash;
 use crate::backup::record::source::{
-    Cluster, Events, Member, MemberStatus, Revisions, Standing, Vote, add_row,
+    Cluster, Events, MemberConnection, MemberStatus, Revisions, Standing, Vote, add_row,
 };
 use crate::base::disk::{OnDisk, Open, Storage, Unsynced};
 use crate::base::sha256::Sha256;
-use crate::format::bolt::Bulk;
+use crate::format::bolt::BulkBuilder;
 use crate::format::mvcc::Revision;
 use crate::pb::leasepb::Lease;
 use crate::pb::mvccpb::KeyValue;
@@ -121,7 +121,7 @@ impl History {
         let path = directory.join("model.db");
         File::create(&path).unwrap();
         let mut bulk =
-            Bulk::new(Unsynced(OnDisk::default()).open(&path, Open::Write).unwrap(), 4096);
+            BulkBuilder::new(Unsynced(OnDisk::default()).open(&path, Open::Write).unwrap(), 4096);
         bulk.bucket(b"key", 0).unwrap();
         for (key, value) in self.backend(self.revision(), self.compacted.max(1)) {
             bulk.put(&key, &value).unwrap();
@@ -275,7 +275,7 @@ impl FakeMember {
     }
 }
 
-impl Member for FakeMember {
+impl MemberConnection for FakeMember {
     fn endpoint(&self) -> &str {
         &self.name
     }

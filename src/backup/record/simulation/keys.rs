@@ -2,7 +2,7 @@
 
 use std::path::{Path, PathBuf};
 
-use crate::backup::Keyring;
+use crate::backup::BackupKeyring;
 use crate::format::input::encryption::{Identities, Recipients};
 
 const KEYS: [(&str, &str); 3] = [
@@ -31,8 +31,8 @@ pub(super) fn identities(directory: &Path, count: usize) -> Identities {
 }
 
 /// Returns the keyring of a recorder that knows `count` keys, and encrypts to the last of them.
-pub(super) fn keyring(directory: &Path, count: usize) -> Keyring {
+pub(super) fn keyring(directory: &Path, count: usize) -> BackupKeyring {
     let recipient = KEYS[..count].last().map(|(recipient, _)| PathBuf::from(recipient));
     let recipients = Recipients::parse(recipient.as_slice()).unwrap();
-    Keyring::for_writing(identities(directory, count), recipients).unwrap()
+    BackupKeyring::for_writing(identities(directory, count), recipients).unwrap()
 }

@@ -8,7 +8,7 @@ use super::faults::Faults;
 use super::oracle::load;
 use super::scenario::{Run, with_run};
 use super::scripts::{assert_complete, pass, reasons, until, write};
-use crate::backup::record::Role;
+use crate::backup::record::RecorderRole;
 
 /// Runs `script` after a recorder for `endpoints` has stored a snapshot and 200 other keys.
 fn with_large(endpoints: &[usize], script: impl AsyncFnOnce(&mut Run)) -> String {
@@ -16,7 +16,7 @@ fn with_large(endpoints: &[usize], script: impl AsyncFnOnce(&mut Run)) -> String
         run.settings.interval = Duration::from_secs(2);
         run.settings.full_interval = Duration::from_secs(3600);
         run.add_service("first", endpoints.to_vec());
-        until(run, 0, |report| report.role == Role::Active).await;
+        until(run, 0, |report| report.role == RecorderRole::Active).await;
         for key in 0..200 {
             run.world.histories.borrow_mut()[0].write(&key.to_string(), Some(key));
         }
@@ -49,7 +49,7 @@ fn no_member_is_scanned_for_a_reconnect_a_resume_or_a_snapshot() {
         run.services[0].process.abort();
         write(run, 3);
         run.add_service("second", vec![0, 1]);
-        until(run, 1, |report| report.role == Role::Active).await;
+        until(run, 1, |report| report.role == RecorderRole::Active).await;
         run.services[1].recorder.request_snapshot();
         pass(30).await;
         assert_eq!(reasons(run), ["first", "requested"]);
@@ -68,7 +68,7 @@ fn an_explicit_interval_hashes_any_size() {
         run.services[0].process.abort();
         run.settings.hashes_any_size = true;
         run.add_service("second", vec![0]);
-        until(run, 1, |report| report.role == Role::Active).await;
+        until(run, 1, |report| report.role == RecorderRole::Active).await;
         let before = run.world.hashes.get();
         write(run, 3);
         pass(60).await;

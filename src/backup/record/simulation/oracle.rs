@@ -9,12 +9,12 @@ use super::scenario::{AUTH_INTERVAL, Run};
 use crate::backup::chain::Chain;
 use crate::backup::format::reason;
 use crate::backup::incident::kind;
-use crate::backup::record::Role;
+use crate::backup::record::RecorderRole;
 use crate::backup::record::compare::all_keys;
 use crate::backup::record::host::Host;
 use crate::backup::restore::with_replay;
-use crate::backup::storage::Store;
-use crate::backup::{Backup, BackupTime, Error, Listing, Target};
+use crate::backup::storage::BackupStore;
+use crate::backup::{BackupCatalog, BackupListing, BackupTime, Error, RestorePoint};
 use crate::inspect::{self, Database};
 use crate::pb::mvccpb::KeyValue;
 
@@ -26,8 +26,9 @@ macro_rules! ensure {
     };
 }
 
-pub(super) fn load(run: &Run) -> Backup {
-    let mut backup = Backup::load(&(run.host.store.clone() as Arc<dyn Store>)).unwrap();
+pub(super) fn load(run: &Run) -> BackupCatalog {
+    let mut backup =
+        BackupCatalog::load(&(run.host.store.clone() as Arc<dyn BackupStore>)).unwrap();
     for chain in &mut backup.chains {
         *chain = chain.unlock(&run.reader).unwrap();
     }
@@ -35,8 +36,9 @@ pub(super) fn load(run: &Run) -> Backup {
 }
 
 /// Returns the result of `list --max-age`.
-fn list_with_max_age(run: &Run) -> Listing {
-    let mut backup = Backup::load_newest(&(run.host.store.clone() as Arc<dyn Store>)).unwrap();
+fn list_with_max_age(run: &Run) -> BackupListing {
+    let mut backup =
+        BackupCatalog::load_newest(&(run.host.store.clone() as Arc<dyn BackupStore>)).unwrap();
     backup.chains.drain(..backup.furthest());
     let mut listing = backup.list_briefly().unwrap();
     listing.check_age(Duration::from_secs(15), run.host.now());
@@ -45,7 +47,7 @@ fn list_with_max_age(run: &Run) -> Listing {
 
 /// Returns whether production is recorded again, or is known to have lost the location.
 pub(super) fn has_settled(run: &Run, healed: BackupTime) -> bool {
-    let active = run.own_reports().filter(|report| report.role == Role::Active);
+    let active = run.own_reports().filter(|report| report.role == RecorderRole::Active);
     let Some(stored) = active.filter_map(|it| it.stored).find(|it| it.current_at > healed) else {
         return run.host.now().since(healed) > Duration::from_secs(60)
             && list_with_max_age(run).displaced.is_some();
@@ -59,11 +61,11 @@ pub(super) fn has_settled(run: &Run, healed: BackupTime) -> bool {
 
 /// Checks what a successful `--once` promises.
 pub(super) fn check_once(
-    store: &Arc<dyn Store>,
+    store: &Arc<dyn BackupStore>,
     revision: i64,
     snapshot_since: BackupTime,
 ) -> Result<(), String> {
-    let listing = Backup::load(store).unwrap().list().unwrap();
+    let listing = BackupCatalog::load(store).unwrap().list().unwrap();
     let mut ranges = listing.chains.iter().flat_map(|chain| &chain.restorable);
     ensure!(
         ranges.any(|range| range.last_revision >= revision && range.first_time >= snapshot_since),
@@ -90,7 +92,7 @@ pub(super) fn check(run: &Run) -> Result<(), String> {
     let latest = &backup.chains[backup.furthest()];
     let is_current = latest.end().unwrap().state.revision == production.revision()
         && matches[&latest.name].contains(&production.revision());
-    let is_selected = backup.select(Target::Latest).is_ok();
+    let is_selected = backup.select(RestorePoint::Latest).is_ok();
     ensure!(is_selected || run.faults.can_change_history(), "the latest state is refused");
     let max_age = list_with_max_age(run);
     ensure!(is_current || run.faults.can_change_history(), "the backup does not catch up");
@@ -110,7 +112,7 @@ pub(super) fn check(run: &Run) -> Result<(), String> {
         if since.is_some_and(|since| run.acknowledged[revision as usize - 2] < since) {
             continue;
         }
-        let target = Target::Revision(revision);
+        let target = RestorePoint::Revision(revision);
         let found = backup.select(target);
         let is_ambiguous = match &found {
             Ok(found) => backup.history_warning(target, found.index).is_some(),
@@ -162,7 +164,11 @@ pub(super) fn check(run: &Run) -> Result<(), String> {
 }
 
 /// Returns whether a chain after `revision` began with a compaction, but without an incident.
-fn is_unconfirmed_without_gap(backup: &Backup, listing: &Listing, revision: i64) -> bool {
+fn is_unconfirmed_without_gap(
+    backup: &BackupCatalog,
+    listing: &BackupListing,
+    revision: i64,
+) -> bool {
     backup.chains.iter().flat_map(|chain| &chain.head).map(|head| &head.origin).any(|origin| {
         [reason::COMPACTED, reason::UNVERIFIED].contains(&&*origin.reason)
             && origin.history == origin.name
@@ -171,7 +177,7 @@ fn is_unconfirmed_without_gap(backup: &Backup, listing: &Listing, revision: i64)
     })
 }
 
-fn check_auth_spacing(backup: &Backup) -> Result<(), String> {
+fn check_auth_spacing(backup: &BackupCatalog) -> Result<(), String> {
     let origins = backup.chains.iter().flat_map(|chain| &chain.head).map(|head| &head.origin);
     let origins: Vec<_> = origins.collect();
     for pair in origins.windows(2) {

@@ -9,8 +9,8 @@ use super::scenario::{Run, with_run};
 use super::scripts::{
     assert_complete, pass, reasons, report, until, with_recorder, write, write_under_compaction,
 };
-use crate::backup::Retention;
-use crate::backup::record::Role;
+use crate::backup::BackupRetention;
+use crate::backup::record::RecorderRole;
 use crate::backup::record::host::Host;
 
 /// Asserts that every revision has the model's data, and that nothing reports a loss.
@@ -22,7 +22,7 @@ pub(super) fn assert_nothing_lost(run: &mut Run, service: usize) {
 
 pub(super) async fn add_standby(run: &mut Run) {
     run.add_service("second", vec![1]);
-    until(run, 1, |report| report.role == Role::Standby).await;
+    until(run, 1, |report| report.role == RecorderRole::Standby).await;
 }
 
 #[test]
@@ -87,7 +87,7 @@ fn a_gap_that_the_standby_reported_is_filled_and_withdrawn() {
         write_under_compaction(run, 30).await;
         assert_eq!(report(run, 1).stored.unwrap().gaps, 1);
         run.host.store.bucket().cut_off = None;
-        until(run, 0, |report| report.role == Role::Standby).await;
+        until(run, 0, |report| report.role == RecorderRole::Standby).await;
         pass(20).await;
         assert_eq!(report(run, 1).stored.unwrap().gaps, 0);
         assert_nothing_lost(run, 1);
@@ -100,7 +100,7 @@ fn the_buffer_follows_what_a_killed_standby_has_stored() {
         add_standby(run).await;
         run.host.store.bucket().cut_off = Some("first");
         write(run, 3);
-        until(run, 1, |report| report.role == Role::Active).await;
+        until(run, 1, |report| report.role == RecorderRole::Active).await;
         write_under_compaction(run, 5).await;
         run.services[1].process.abort();
         write_under_compaction(run, 20).await;
@@ -121,7 +121,7 @@ fn a_standby_returns_soon_after_a_long_outage_of_its_member() {
             pass(seconds).await;
             run.world.serve(1, Some(0));
             pass(25).await;
-            assert_eq!(report(run, 1).role, Role::Standby);
+            assert_eq!(report(run, 1).role, RecorderRole::Standby);
         }
     });
 }
@@ -176,7 +176,7 @@ fn once_takes_the_snapshot_that_a_service_owes() {
 fn an_unfinished_chain_is_pruned_only_after_its_writer_is_replaced() {
     with_recorder(async |run| {
         let now = run.host.now();
-        let retention = Retention { chains: 1, since: None, now, earlier_histories: true };
+        let retention = BackupRetention { chains: 1, since: None, now, earlier_histories: true };
         let prune = |run: &Run| load(run).prune(retention, false, &|_, _| {}).unwrap();
         run.host.store.bucket().snapshot_time = Duration::from_secs(600);
         run.services[0].recorder.request_snapshot();

@@ -19,9 +19,10 @@ use super::store::{FakeHost, MemoryStore, missing_bucket};
 use super::{keys, oracle};
 use crate::backup::record::host::Host;
 use crate::backup::record::{
-    FILE_SIZE, Observer, OnHistoryChange, Recorder, Report, Role, Settings,
+    BackupRecorder, FILE_SIZE, OnHistoryChange, RecorderObserver, RecorderReport, RecorderRole,
+    RecorderSettings,
 };
-use crate::backup::{BackupTime, Keyring};
+use crate::backup::{BackupKeyring, BackupTime};
 
 pub(super) const AUTH_INTERVAL: Duration = Duration::from_secs(20);
 /// The seconds in which faults happen, and the most that the recorders then get to recover.
@@ -38,7 +39,7 @@ pub(super) struct Log {
     source: &'static str,
 }
 
-impl Observer for Log {
+impl RecorderObserver for Log {
     fn note(&self, message: &str) {
         let time = self.started.elapsed().as_secs_f32();
         self.lines.lock().unwrap().push(format!("{time:7.3} {}: {message}", self.source));
@@ -51,7 +52,7 @@ impl Observer for Log {
 pub(super) struct Service {
     name: &'static str,
     endpoints: Vec<usize>,
-    pub(super) recorder: Rc<Recorder>,
+    pub(super) recorder: Rc<BackupRecorder>,
     pub(super) process: JoinHandle<()>,
     restart_at: Option<Instant>,
     /// The revisions that waited in its spool while it was active. Only a kill empties this.
@@ -66,8 +67,9 @@ impl Service {
 
     /// A recorder that is not active has no finished chain, so a rival can make it drop its spool.
     fn note_buffered(&mut self) {
-        let Report { role, stored, received_revision, .. } = self.recorder.report();
-        if let (Role::Active, Some(stored), Some(received)) = (role, stored, received_revision)
+        let RecorderReport { role, stored, received_revision, .. } = self.recorder.report();
+        if let (RecorderRole::Active, Some(stored), Some(received)) =
+            (role, stored, received_revision)
             && !self.process.is_finished()
         {
             self.buffered.extend(stored.revision + 1..=received);
@@ -78,11 +80,11 @@ impl Service {
 pub(super) struct Run {
     pub(super) faults: Faults,
     pub(super) host: FakeHost,
-    pub(super) settings: Settings,
+    pub(super) settings: RecorderSettings,
     /// The number of keys that a recorder gets when it starts. It encrypts to the last one.
     pub(super) keys: usize,
     /// Has every identity.
-    pub(super) reader: Keyring,
+    pub(super) reader: BackupKeyring,
     /// Production's recorders come first.
     pub(super) services: Vec<Service>,
     /// When each of production's revisions was acknowledged, from revision 2 on.
@@ -143,7 +145,7 @@ impl Run {
             changed: Notify::new(),
         };
         let seconds = Duration::from_secs;
-        let settings = Settings {
+        let settings = RecorderSettings {
             interval: seconds(random.u64(2..=4)),
             hash_interval: seconds(random.u64(5..=40)),
             hashes_any_size: false,
@@ -166,7 +168,7 @@ impl Run {
             faults,
             acknowledged: vec![host.now()],
             host,
-            reader: Keyring::for_reading(keys::identities(&settings.temporary, keys::COUNT)),
+            reader: BackupKeyring::for_reading(keys::identities(&settings.temporary, keys::COUNT)),
             settings,
             keys: faults.encrypted_from_start.into(),
             services: Vec::new(),
@@ -293,12 +295,16 @@ impl Run {
         self.services.push(service);
     }
 
-    fn recorder(&self, name: &'static str, settings: Settings) -> (Rc<Recorder>, Log) {
+    fn recorder(
+        &self,
+        name: &'static str,
+        settings: RecorderSettings,
+    ) -> (Rc<BackupRecorder>, Log) {
         let log = Log { source: name, ..self.log.clone() };
         let host = Box::new(FakeHost { name, ..self.host.clone() });
         let store = self.host.store.clone();
         let keyring = keys::keyring(&settings.temporary, self.keys);
-        (Recorder::on(host, store, keyring, settings, Box::new(log.clone())), log)
+        (BackupRecorder::on(host, store, keyring, settings, Box::new(log.clone())), log)
     }
 
     /// Starts `--once`. The task returns whether that succeeded, and fails if a success was false.
@@ -308,7 +314,7 @@ impl Run {
         stop: impl Future<Output = ()> + 'static,
     ) -> JoinHandle<Result<bool, String>> {
         let (recorder, log) =
-            self.recorder("once", Settings { once: true, full, ..self.settings.clone() });
+            self.recorder("once", RecorderSettings { once: true, full, ..self.settings.clone() });
         let cluster = FakeCluster { world: self.world.clone(), endpoints: vec![0, 1, 2] };
         let store = self.host.store.clone();
         let revision =
@@ -447,7 +453,7 @@ impl Run {
     }
 
     /// Returns what production's recorders report. A process that has exited reports nothing.
-    pub(super) fn own_reports(&self) -> impl Iterator<Item = Report> {
+    pub(super) fn own_reports(&self) -> impl Iterator<Item = RecorderReport> {
         let running = self.services.iter().filter(|service| !service.process.is_finished());
         running.filter(|service| service.name != "drill").map(|service| service.recorder.report())
     }

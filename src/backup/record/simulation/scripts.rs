@@ -7,9 +7,9 @@ use tokio::time::sleep;
 use super::faults::Faults;
 use super::oracle::load;
 use super::scenario::{Run, with_run};
-use crate::backup::Target;
+use crate::backup::RestorePoint;
 use crate::backup::record::host::Host;
-use crate::backup::record::{Failure, Report, Role, Settings};
+use crate::backup::record::{FailedPart, RecorderReport, RecorderRole, RecorderSettings};
 use crate::backup::restore::with_replay;
 use crate::format::schema::Bucket;
 
@@ -19,14 +19,14 @@ pub(super) fn with_recorder(script: impl AsyncFnOnce(&mut Run)) {
 }
 
 /// Like [`with_recorder`], and lets `configure` change the settings first.
-fn with_settings(configure: fn(&mut Settings), script: impl AsyncFnOnce(&mut Run)) {
+fn with_settings(configure: fn(&mut RecorderSettings), script: impl AsyncFnOnce(&mut Run)) {
     with_run(0, Faults::default(), async |run| {
         run.settings.interval = Duration::from_secs(2);
         run.settings.full_interval = Duration::from_secs(3600);
         run.settings.incident_period = Duration::from_secs(60);
         configure(&mut run.settings);
         run.add_service("first", vec![0]);
-        until(run, 0, |report| report.role == Role::Active).await;
+        until(run, 0, |report| report.role == RecorderRole::Active).await;
         script(run).await;
         Ok(())
     });
@@ -36,12 +36,12 @@ pub(super) async fn pass(seconds: u64) {
     sleep(Duration::from_secs(seconds)).await;
 }
 
-pub(super) fn report(run: &Run, service: usize) -> Report {
+pub(super) fn report(run: &Run, service: usize) -> RecorderReport {
     run.services[service].recorder.report()
 }
 
 /// Waits up to five simulated minutes for a service's report to meet `condition`.
-pub(super) async fn until(run: &Run, service: usize, condition: impl Fn(&Report) -> bool) {
+pub(super) async fn until(run: &Run, service: usize, condition: impl Fn(&RecorderReport) -> bool) {
     for _ in 0..15_000 {
         if condition(&report(run, service)) {
             return;
@@ -85,7 +85,7 @@ async fn cancel_watch(run: &Run) {
     pass(5).await;
     run.world.endpoints.borrow_mut()[0].is_slow = true;
     write_and_compact(run);
-    until(run, 0, |report| report.failures[Failure::Cluster as usize] > 0).await;
+    until(run, 0, |report| report.failures[FailedPart::Cluster as usize] > 0).await;
     run.world.endpoints.borrow_mut()[0].is_slow = false;
 }
 
@@ -113,9 +113,9 @@ fn a_compaction_in_an_earlier_history_does_not_prevent_a_takeover() {
         let restored = run.add_history(run.production().restored(5));
         run.world.serve(1, Some(restored));
         run.add_service("second", vec![1]);
-        until(run, 1, |report| report.role == Role::Active).await;
+        until(run, 1, |report| report.role == RecorderRole::Active).await;
         run.world.serve(0, Some(restored));
-        until(run, 0, |report| report.role == Role::Standby).await;
+        until(run, 0, |report| report.role == RecorderRole::Standby).await;
         run.services[1].process.abort();
         write(run, 3);
         pass(30).await;
@@ -171,14 +171,19 @@ fn the_watchdog_is_fed_during_an_outage_only_if_changes_are_buffered() {
 fn a_standby_reports_the_lag_of_the_active_recorder() {
     with_recorder(async |run| {
         run.add_service("second", vec![1]);
-        until(run, 1, |report| report.role == Role::Standby && report.problems.is_empty()).await;
+        until(run, 1, |report| report.role == RecorderRole::Standby && report.problems.is_empty())
+            .await;
         run.world.endpoints.borrow_mut()[0].is_slow = true;
         for _ in 0..180 {
             write(run, 1);
             pass(1).await;
         }
         let standby = report(run, 1);
-        assert_eq!((standby.role, standby.problems.len()), (Role::Standby, 1), "{standby:?}");
+        assert_eq!(
+            (standby.role, standby.problems.len()),
+            (RecorderRole::Standby, 1),
+            "{standby:?}"
+        );
         assert!(standby.problems[0].contains("seconds behind"), "{standby:?}");
     });
 }
@@ -188,7 +193,7 @@ fn a_gap_is_reported_after_an_upload_that_outlasts_the_period() {
     with_recorder(async |run| {
         run.host.store.bucket().snapshot_time = Duration::from_secs(120);
         cancel_watch(run).await;
-        until(run, 0, |report| report.role == Role::Active).await;
+        until(run, 0, |report| report.role == RecorderRole::Active).await;
         for problems in [report(run, 0).problems, strict_problems(run)] {
             assert_eq!(problems.len(), 1, "{problems:?}");
             assert!(problems[0].starts_with("revisions 33 to 41 were not"), "{problems:?}");
@@ -239,7 +244,7 @@ fn a_takeover_is_reported_after_production_has_compacted_the_copied_revision() {
         let copy = run.add_history(run.production().restored(5));
         run.world.serve(1, Some(copy));
         run.add_service("drill", vec![1]);
-        until(run, 1, |report| report.role == Role::Active).await;
+        until(run, 1, |report| report.role == RecorderRole::Active).await;
         write_and_compact(run);
         run.add_service("first", vec![0]);
         pass(300).await;
@@ -248,7 +253,7 @@ fn a_takeover_is_reported_after_production_has_compacted_the_copied_revision() {
 
         run.services[1].process.abort();
         run.add_service("first", vec![0]);
-        until(run, 3, |report| report.role == Role::Active).await;
+        until(run, 3, |report| report.role == RecorderRole::Active).await;
         assert_eq!(reasons(run), ["first", "history-changed", "history-changed"]);
         assert_eq!(load(run).list().unwrap().displaced, None);
     });
@@ -264,7 +269,7 @@ fn a_busy_copy_stays_behind_the_compactions_of_production() {
         let copy = run.add_history(run.production().restored(5));
         run.world.serve(1, Some(copy));
         run.add_service("drill", vec![1]);
-        until(run, 1, |report| report.role == Role::Active).await;
+        until(run, 1, |report| report.role == RecorderRole::Active).await;
         write_and_compact(run);
         run.add_service("first", vec![0]);
         for second in 0..300 {
@@ -288,11 +293,11 @@ fn a_losing_recorder_writes_to_its_pruned_chain() {
             // The first recorder's next upload comes only after the takeover and the prune.
             run.host.store.bucket().freezes = Some("first");
             write(run, 3);
-            until(run, 1, |report| report.role == Role::Active).await;
+            until(run, 1, |report| report.role == RecorderRole::Active).await;
             run.services[1].recorder.request_snapshot();
             pass(20).await;
             write(run, 3);
-            until(run, 0, |report| report.role == Role::Standby).await;
+            until(run, 0, |report| report.role == RecorderRole::Standby).await;
             // The late upload leaves a head without a snapshot, until the next prune.
             run.services[1].recorder.request_snapshot();
             pass(20).await;
@@ -314,7 +319,7 @@ fn a_later_snapshot_has_other_data_at_a_recorded_revision() {
         run.world.serve(0, Some(run.add_history(restored)));
         pass(30).await;
         let backup = load(run);
-        let target = Target::Revision(10);
+        let target = RestorePoint::Revision(10);
         let found = backup.select(target).unwrap();
         assert_eq!((found.index, backup.chains.len()), (0, 2));
         assert!(backup.history_warning(target, 0).unwrap().contains("restored or replaced"));
@@ -382,7 +387,7 @@ fn a_restart_without_conditional_writes_leaves_no_gap_despite_an_outage() {
         run.host.store.bucket().ignores_conditions = true;
         run.host.store.bucket().rejects_snapshots = true;
         run.add_service("second", vec![0]);
-        until(run, 1, |report| report.failures[Failure::Storage as usize] > 0).await;
+        until(run, 1, |report| report.failures[FailedPart::Storage as usize] > 0).await;
         write_under_compaction(run, 60).await;
         run.host.store.bucket().rejects_snapshots = false;
         pass(30).await;
@@ -448,12 +453,14 @@ fn a_standby_forgets_its_failed_prune() {
             run.services[0].recorder.request_snapshot();
             until(run, 0, |report| report.is_prune_failing == Some(true)).await;
             run.world.serve(0, None);
-            until(run, 1, |report| report.role == Role::Active).await;
+            until(run, 1, |report| report.role == RecorderRole::Active).await;
             // The takeover is complete with the first upload.
             pass(5).await;
             run.world.serve(0, Some(0));
-            until(run, 0, |report| report.role == Role::Standby && report.problems.is_empty())
-                .await;
+            until(run, 0, |report| {
+                report.role == RecorderRole::Standby && report.problems.is_empty()
+            })
+            .await;
         },
     );
 }
@@ -463,7 +470,7 @@ fn a_standby_forgets_its_failed_prune() {
 fn an_encrypting_recorder_takes_over_and_the_others_exit() {
     with_recorder(async |run| {
         run.add_service("standby", vec![1]);
-        until(run, 1, |report| report.role == Role::Standby).await;
+        until(run, 1, |report| report.role == RecorderRole::Standby).await;
         run.keys = 1;
         run.add_service("encrypting", vec![2]);
         write_under_compaction(run, 30).await;
@@ -474,7 +481,7 @@ fn an_encrypting_recorder_takes_over_and_the_others_exit() {
 
         run.keys = 2;
         run.add_service("rekeyed", vec![0]);
-        until(run, 3, |report| report.role == Role::Standby).await;
+        until(run, 3, |report| report.role == RecorderRole::Standby).await;
         run.services[2].process.abort();
         write(run, 3);
         pass(30).await;

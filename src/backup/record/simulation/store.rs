@@ -11,7 +11,7 @@ use tokio::time::{Instant, sleep};
 
 use crate::backup::format::{LATEST, is_snapshot};
 use crate::backup::record::host::{Host, Work};
-use crate::backup::storage::{Download, Store};
+use crate::backup::storage::{BackupStore, Download};
 use crate::backup::{BackupTime, Error};
 
 pub(super) struct Bucket {
@@ -69,7 +69,7 @@ impl MemoryStore {
     }
 
     /// Returns a copy that has no faults.
-    pub(super) fn copy(&self) -> Arc<dyn Store> {
+    pub(super) fn copy(&self) -> Arc<dyn BackupStore> {
         let copy = Self::new(fastrand::Rng::with_seed(0));
         copy.bucket().files.clone_from(&self.bucket().files);
         copy
@@ -107,7 +107,7 @@ fn outage(name: &str) -> Error {
     Error::io(name)(ErrorKind::TimedOut.into())
 }
 
-impl Store for MemoryStore {
+impl BackupStore for MemoryStore {
     fn list(&self, directory: &str) -> Result<BTreeMap<String, u64>, Error> {
         let prefix = if directory.is_empty() { String::new() } else { format!("{directory}/") };
         let bucket = self.available(directory)?;

@@ -8,8 +8,8 @@ use super::outages::{add_standby, assert_nothing_lost};
 use super::scenario::Run;
 use super::scripts::{pass, reasons, report, until, with_recorder, write, write_under_compaction};
 use super::store::missing_bucket;
-use crate::backup::Retention;
-use crate::backup::record::Role;
+use crate::backup::BackupRetention;
+use crate::backup::record::RecorderRole;
 use crate::backup::record::host::Host;
 
 type Files = BTreeMap<String, Vec<u8>>;
@@ -25,7 +25,7 @@ async fn back_up_and_prune(run: &Run, count: usize) {
         assert_eq!(run.start_once(true, pending()).await.unwrap(), Ok(true));
     }
     let now = run.host.now();
-    let retention = Retention { chains: 1, since: None, now, earlier_histories: true };
+    let retention = BackupRetention { chains: 1, since: None, now, earlier_histories: true };
     load(run).prune(retention, false, &|_, _| {}).unwrap();
 }
 
@@ -75,7 +75,7 @@ fn a_backup_in_the_mount_point_does_not_end_the_buffering() {
     with_recorder(async |run| {
         let mut hidden = std::mem::take(&mut run.host.store.bucket().files);
         run.add_service("second", vec![1]);
-        until(run, 1, |report| report.role == Role::Active).await;
+        until(run, 1, |report| report.role == RecorderRole::Active).await;
         // The second unmount shows the backup that the first one left behind.
         for _ in 0..3 {
             write_under_compaction(run, 30).await;
@@ -92,7 +92,7 @@ fn a_standby_that_reconnects_leaves_the_mount_point_empty() {
     with_recorder(async |run| {
         add_standby(run).await;
         run.world.serve(1, None);
-        until(run, 1, |report| report.role == Role::Starting).await;
+        until(run, 1, |report| report.role == RecorderRole::Starting).await;
         let files = std::mem::take(&mut run.host.store.bucket().files);
         run.world.serve(1, Some(0));
         write_under_compaction(run, 90).await;
@@ -112,7 +112,7 @@ fn an_older_backup_in_the_mount_point_does_not_end_the_buffering() {
             let older = std::mem::take(&mut run.host.store.bucket().files);
             run.services.clear();
             run.add_service("second", vec![0]);
-            until(run, 0, |report| report.role == Role::Active).await;
+            until(run, 0, |report| report.role == RecorderRole::Active).await;
             assert_outlasts(run, 0, older).await;
         });
     }

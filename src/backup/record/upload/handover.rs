@@ -11,10 +11,10 @@ use tokio::time::{Instant, sleep};
 use crate::backup::chain::Chain;
 use crate::backup::format::{Header, reason};
 use crate::backup::record::link::Link;
-use crate::backup::record::recorder::Recorder;
-use crate::backup::record::source::Member;
+use crate::backup::record::recorder::BackupRecorder;
+use crate::backup::record::source::MemberConnection;
 use crate::backup::record::spool::Entry;
-use crate::backup::{Backup, Error};
+use crate::backup::{BackupCatalog, Error};
 
 /// The longest time that the other writer gets to store the spool's revisions itself.
 const MAX_WAIT: Duration = Duration::from_secs(30);
@@ -29,8 +29,8 @@ struct Limit {
 }
 
 /// Returns when the backup has every revision of the spool. `own` is the last head that was stored.
-pub(in crate::backup::record) async fn hand_over<M: Member>(
-    recorder: &Recorder,
+pub(in crate::backup::record) async fn hand_over<M: MemberConnection>(
+    recorder: &BackupRecorder,
     link: &Link<M>,
     own: &Header,
 ) -> Result<(), Error> {
@@ -47,9 +47,9 @@ pub(in crate::backup::record) async fn hand_over<M: Member>(
     }
 }
 
-async fn wait_for_rival(recorder: &Recorder, revision: i64) -> Result<(), Error> {
+async fn wait_for_rival(recorder: &BackupRecorder, revision: i64) -> Result<(), Error> {
     let started = Instant::now();
-    let load = async || recorder.request(Backup::load_newest).await;
+    let load = async || recorder.request(BackupCatalog::load_newest).await;
     while !recorder.is_stopping()
         && let Some(Chain { head: Some(end), .. }) = recorder.retry(load).await?.chains.pop()
         && end.state.revision < revision
@@ -61,12 +61,12 @@ async fn wait_for_rival(recorder: &Recorder, revision: i64) -> Result<(), Error>
 }
 
 /// Leaves the spool as it is, so that it can be repeated after any failure.
-async fn store_missing<M: Member>(
-    recorder: &Recorder,
+async fn store_missing<M: MemberConnection>(
+    recorder: &BackupRecorder,
     link: &Link<M>,
     own: &Header,
 ) -> Result<(), Error> {
-    let backup = recorder.blocking(Backup::load).await?;
+    let backup = recorder.blocking(BackupCatalog::load).await?;
     let name = &own.origin.name;
     let chain = backup.chains.iter().find(|chain| chain.name == *name && chain.end().is_ok());
     let stored = chain.map_or(Ok(own), Chain::head)?.state.revision;
@@ -106,8 +106,8 @@ async fn store_missing<M: Member>(
 
 /// Returns `None` if the chains after `chain` have every revision from `stored` to `received`.
 fn find_limit(
-    recorder: &Recorder,
-    backup: &Backup,
+    recorder: &BackupRecorder,
+    backup: &BackupCatalog,
     chain: &str,
     mut stored: i64,
     received: i64,
@@ -131,8 +131,8 @@ fn find_limit(
 }
 
 /// Returns whether the rows that `chain` has gained since `own` are those of the spool.
-async fn agrees_with_spool<M: Member>(
-    recorder: &Recorder,
+async fn agrees_with_spool<M: MemberConnection>(
+    recorder: &BackupRecorder,
     link: &Link<M>,
     own: &Header,
     chain: &Chain,

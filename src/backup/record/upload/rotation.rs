@@ -13,9 +13,9 @@ use crate::backup::Error;
 use crate::backup::format::{Header, chain_number};
 use crate::backup::record::full::{Plan, Predecessor};
 use crate::backup::record::host::joined;
-use crate::backup::record::recorder::Recorder;
+use crate::backup::record::recorder::BackupRecorder;
 use crate::backup::record::source::Cluster;
-use crate::backup::record::status::Failure;
+use crate::backup::record::status::FailedPart;
 
 /// The current chain stands still while the next one copies its last files, at most this many.
 const MAX_FINAL_FILES: u64 = 2;
@@ -36,7 +36,7 @@ impl Rotation {
 
     pub(super) fn start<C: Cluster>(
         &mut self,
-        recorder: Rc<Recorder>,
+        recorder: Rc<BackupRecorder>,
         cluster: C,
         member: C::Member,
         current: &Header,
@@ -69,7 +69,7 @@ impl Rotation {
     /// Returns the head of the next chain, if that has caught up with `current`.
     pub(super) async fn catch_up(
         &mut self,
-        recorder: &Rc<Recorder>,
+        recorder: &Rc<BackupRecorder>,
         current: &Header,
     ) -> Option<Header> {
         let mut next =
@@ -77,7 +77,7 @@ impl Rotation {
         if next.copied + MAX_FINAL_FILES >= current.sequence {
             match next.copy(recorder, current).await {
                 Ok(()) => return Some(next.into_head(recorder, current)),
-                Err(error) => recorder.report_retry(Failure::Storage, &error, &mut 0),
+                Err(error) => recorder.report_retry(FailedPart::Storage, &error, &mut 0),
             }
         }
         let recorder = recorder.clone();

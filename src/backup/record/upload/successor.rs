@@ -11,8 +11,8 @@ use crate::backup::format::{Header, Mark, reason};
 use crate::backup::record::full::{Plan, Predecessor};
 use crate::backup::record::link::Link;
 use crate::backup::record::part::{Part, Sealed, add_marks};
-use crate::backup::record::recorder::Recorder;
-use crate::backup::record::source::{Cluster, Member};
+use crate::backup::record::recorder::BackupRecorder;
+use crate::backup::record::source::{Cluster, MemberConnection};
 use crate::backup::record::spool::Entry;
 
 /// A chain with a stored snapshot that readers still skip.
@@ -27,7 +27,7 @@ pub(super) struct Successor {
 impl Successor {
     /// Stores the snapshot of `plan`, which must have at least `revision`.
     pub(super) async fn create<C: Cluster>(
-        recorder: &Recorder,
+        recorder: &BackupRecorder,
         cluster: &C,
         member: &C::Member,
         plan: &Plan,
@@ -42,7 +42,7 @@ impl Successor {
     }
 
     /// After a failure, the next call must have the same part.
-    async fn add(&mut self, recorder: &Recorder, mut part: Part) -> Result<(), Error> {
+    async fn add(&mut self, recorder: &BackupRecorder, mut part: Part) -> Result<(), Error> {
         // An empty list is not worth a file, because a finished chain gets a new list at once.
         part.header.leases_complete &= !part.header.leases.is_empty();
         let sealed = match self.pending.take() {
@@ -63,7 +63,7 @@ impl Successor {
     /// Copies the chain that ends with `current`. After a failure, another call goes on from there.
     pub(super) async fn copy(
         &mut self,
-        recorder: &Recorder,
+        recorder: &BackupRecorder,
         current: &Header,
     ) -> Result<(), Error> {
         for sequence in self.copied + 1..=current.sequence {
@@ -78,7 +78,7 @@ impl Successor {
     }
 
     /// Returns the head with which this chain replaces `current`, after it has copied every file.
-    pub(super) fn into_head(mut self, recorder: &Recorder, current: &Header) -> Header {
+    pub(super) fn into_head(mut self, recorder: &BackupRecorder, current: &Header) -> Header {
         if self.can_copy_times() {
             add_marks(&mut self.head, &current.marks);
         } else {
@@ -93,8 +93,8 @@ impl Successor {
 }
 
 /// Makes the chain of `head` the newest one, and tells the receiver.
-pub(super) async fn publish<M: Member>(
-    recorder: &Recorder,
+pub(super) async fn publish<M: MemberConnection>(
+    recorder: &BackupRecorder,
     link: &Link<M>,
     mut head: Header,
 ) -> Result<Header, Error> {
@@ -106,7 +106,7 @@ pub(super) async fn publish<M: Member>(
 
 /// Stores the first chain of a session, and returns its head.
 pub(in crate::backup::record) async fn begin<C: Cluster>(
-    recorder: &Recorder,
+    recorder: &BackupRecorder,
     cluster: &C,
     member: &C::Member,
     link: &Link<C::Member>,

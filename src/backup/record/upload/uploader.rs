@@ -12,17 +12,17 @@ use crate::backup::format::{Header, LATEST, reason};
 use crate::backup::record::compare::Evidence;
 use crate::backup::record::link::{Link, Watch};
 use crate::backup::record::part::Part;
-use crate::backup::record::recorder::Recorder;
-use crate::backup::record::source::{Cluster, Member, rejects_user};
+use crate::backup::record::recorder::BackupRecorder;
+use crate::backup::record::source::{Cluster, MemberConnection, rejects_user};
 use crate::backup::record::spool::Entry;
-use crate::backup::record::status::{Failure, Role};
-use crate::backup::{Backup, Error};
+use crate::backup::record::status::{FailedPart, RecorderRole};
+use crate::backup::{BackupCatalog, Error};
 
 /// The number of intervals after which a gap before the chain is checked again.
 const GAP_REVIEW_INTERVALS: u32 = 6;
 
 pub(in crate::backup::record) struct Uploader<'a, C: Cluster> {
-    recorder: &'a Rc<Recorder>,
+    recorder: &'a Rc<BackupRecorder>,
     cluster: &'a C,
     link: &'a Link<C::Member>,
     /// The member that sent the oldest part.
@@ -38,7 +38,7 @@ pub(in crate::backup::record) struct Uploader<'a, C: Cluster> {
 impl<'a, C: Cluster> Uploader<'a, C> {
     /// Prepares to extend the chain that ends with `head`.
     pub(in crate::backup::record) fn new(
-        recorder: &'a Rc<Recorder>,
+        recorder: &'a Rc<BackupRecorder>,
         cluster: &'a C,
         link: &'a Link<C::Member>,
         member: C::Member,
@@ -124,7 +124,7 @@ impl<'a, C: Cluster> Uploader<'a, C> {
         let revision = self.head.state.revision;
         let status = &self.recorder.status;
         status.note(&format!("following {endpoint} after revision {revision} in {chain}"));
-        status.set_role(Role::Active, Some(endpoint));
+        status.set_role(RecorderRole::Active, Some(endpoint));
         self.recorder.prune_in_background();
     }
 
@@ -224,11 +224,11 @@ impl<'a, C: Cluster> Uploader<'a, C> {
         }
         if recorder.settings.once || recorder.is_fatal(&error) {
             self.failure = Some(error);
-        } else if Failure::of(&error) == Failure::Cluster {
-            recorder.status.failed(Failure::Snapshot, &error);
+        } else if FailedPart::of(&error) == FailedPart::Cluster {
+            recorder.status.failed(FailedPart::Snapshot, &error);
             self.member_failed(error);
         } else {
-            recorder.report_retry(Failure::Snapshot, &error, &mut 0);
+            recorder.report_retry(FailedPart::Snapshot, &error, &mut 0);
         }
     }
 
@@ -249,7 +249,7 @@ impl<'a, C: Cluster> Uploader<'a, C> {
         }
         self.gap_reviewed = Instant::now();
         // The upload that follows reports a failure of the storage.
-        if let Ok(backup) = self.recorder.request(Backup::load_newest).await
+        if let Ok(backup) = self.recorder.request(BackupCatalog::load_newest).await
             && let [previous, own] = &backup.chains[..]
             && own.name == origin.name
             && !own.follows_pruned

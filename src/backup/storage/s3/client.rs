@@ -16,7 +16,7 @@ use tokio::sync::oneshot;
 use super::failure::{Credentials, to_io};
 use super::settings::{customer_key, has_static_keys, settings};
 use super::transport::Transport;
-use crate::backup::{Environment, Error};
+use crate::backup::{Error, StorageEnvironment};
 
 const MAX_RETRIES: usize = 4;
 /// A small request is not repeated after this time, so that its caller learns of an outage soon.
@@ -42,7 +42,7 @@ pub(super) struct Clients {
 }
 
 impl Clients {
-    pub(super) fn new(bucket: &str, environment: &Environment) -> Result<Self, Error> {
+    pub(super) fn new(bucket: &str, environment: &StorageEnvironment) -> Result<Self, Error> {
         let settings = settings(bucket, environment)?;
         let ca_bundle = environment.get("AWS_CA_BUNDLE").map(Path::new);
         let credentials = match (has_static_keys(environment), environment.get("AWS_SESSION_TOKEN"))

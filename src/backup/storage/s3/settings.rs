@@ -8,7 +8,7 @@ use std::net::IpAddr;
 
 use http::Uri;
 
-use crate::backup::{Environment, Error};
+use crate::backup::{Error, StorageEnvironment};
 use crate::base::diagnostic::Diagnostic;
 
 const METADATA_OPT_IN: &str = "ETCDKIT_S3_METADATA_CREDENTIALS";
@@ -41,7 +41,7 @@ const OTHERS: &[&str] = &[
 type Settings = BTreeMap<&'static str, String>;
 
 /// Returns the variables to configure the client with.
-pub(super) fn settings(bucket: &str, environment: &Environment) -> Result<Settings, Error> {
+pub(super) fn settings(bucket: &str, environment: &StorageEnvironment) -> Result<Settings, Error> {
     let get = |name: &&'static str| Some((*name, environment.get(*name)?.as_str()));
     for (name, url) in ENDPOINTS.iter().filter_map(get) {
         if !is_endpoint(url) {
@@ -94,12 +94,12 @@ pub(super) fn settings(bucket: &str, environment: &Environment) -> Result<Settin
     }
 }
 
-pub(super) fn has_static_keys(environment: &Environment) -> bool {
+pub(super) fn has_static_keys(environment: &StorageEnvironment) -> bool {
     environment.contains_key(KEYS[0])
 }
 
 /// Returns the SSE-C key in base64.
-pub(super) fn customer_key(environment: &Environment) -> Option<&str> {
+pub(super) fn customer_key(environment: &StorageEnvironment) -> Option<&str> {
     environment.get(CUSTOMER_KEY).map(String::as_str)
 }
 
@@ -139,7 +139,7 @@ fn with_bucket(endpoint: &str, bucket: &str) -> Result<String, Error> {
 }
 
 /// Returns the variables of the one credential source to use.
-fn credential_source(environment: &Environment) -> Result<&'static [&'static str], Error> {
+fn credential_source(environment: &StorageEnvironment) -> Result<&'static [&'static str], Error> {
     for source in [KEYS, WEB_IDENTITY] {
         let first = source[0];
         let second = source[1];
@@ -162,7 +162,7 @@ fn credential_source(environment: &Environment) -> Result<&'static [&'static str
 mod tests {
     use super::*;
 
-    fn environment(variables: &[(&str, &str)]) -> Environment {
+    fn environment(variables: &[(&str, &str)]) -> StorageEnvironment {
         variables.iter().map(|(name, value)| (name.to_string(), value.to_string())).collect()
     }
 

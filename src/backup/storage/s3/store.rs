@@ -1,4 +1,5 @@
-//! The operations of a [`Store`] on S3, and their fallbacks for services that differ from AWS.
+//! The operations of a [`BackupStore`] on S3, and their fallbacks for services that differ from
+//! AWS.
 
 use std::collections::BTreeMap;
 use std::io::{self, ErrorKind, Read};
@@ -17,8 +18,8 @@ use object_store::{GetOptions, MultipartId, ObjectStore, ObjectStoreExt, PutMode
 
 use super::client::{Clients, Purpose, Runtime, invalid};
 use super::failure::{Rejection, to_io};
-use crate::backup::storage::store::{Download, Store, read_all};
-use crate::backup::{Environment, Error};
+use crate::backup::storage::store::{BackupStore, Download, read_all};
+use crate::backup::{Error, StorageEnvironment};
 
 /// S3 accepts 10,000 parts, so an object can have 78 GiB.
 const PART_SIZE: usize = 8 << 20;
@@ -39,8 +40,8 @@ struct S3 {
 pub(in crate::backup::storage) fn open(
     bucket: &str,
     prefix: &str,
-    environment: &Environment,
-) -> Result<Arc<dyn Store>, Error> {
+    environment: &StorageEnvironment,
+) -> Result<Arc<dyn BackupStore>, Error> {
     Ok(Arc::new(S3 {
         clients: Clients::new(bucket, environment)?,
         bucket: bucket.to_owned(),
@@ -215,7 +216,7 @@ fn read_part(content: &mut dyn Read) -> io::Result<Bytes> {
     Ok(part.into())
 }
 
-impl Store for S3 {
+impl BackupStore for S3 {
     fn list(&self, directory: &str) -> Result<BTreeMap<String, u64>, Error> {
         let client = self.client(Purpose::Small);
         let found =

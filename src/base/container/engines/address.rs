@@ -1,11 +1,11 @@
 //! Where this machine reaches the port of a container, and how sure that is.
 
-use super::process::Process;
+use super::process::ContainerProcess;
 use crate::base::container::{Container, Error};
 use crate::base::text::host::{is_loopback, is_wildcard};
 
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) struct Address {
+pub(crate) struct ContainerAddress {
     pub(crate) host: String,
     pub(crate) port: u16,
     pub(in crate::base::container) basis: Basis,
@@ -35,7 +35,7 @@ pub(in crate::base::container) enum Placement {
 impl Container {
     /// Returns whether the engine is known to use this machine's network.
     pub(in crate::base::container) fn has_local_engine(&self) -> bool {
-        Process::of(&self.inspect).is_some_and(|it| it.has_engine_in_our_network())
+        ContainerProcess::of(&self.inspect).is_some_and(|it| it.has_engine_in_our_network())
     }
 
     /// Returns where this machine reaches a port that etcd has bound on the address `listener`.
@@ -43,7 +43,7 @@ impl Container {
         &self,
         listener: &str,
         port: u16,
-    ) -> Result<Address, Error> {
+    ) -> Result<ContainerAddress, Error> {
         if let Some(owner) = self.inspect.network_owner() {
             return Self::inspect_one(&self.engine, owner)?.address(listener, port);
         }
@@ -61,7 +61,7 @@ impl Container {
         listener: &str,
         port: u16,
         placement: &Placement,
-    ) -> Result<Address, Error> {
+    ) -> Result<ContainerAddress, Error> {
         if !self.inspect.uses_host_network() && is_loopback(listener) {
             return Err(self.unreachable(
                 format!("etcd listens only on {listener}, the container's own loopback address"),
@@ -87,7 +87,12 @@ impl Container {
     }
 
     /// Returns the first port of the engine's host that leads to etcd from this machine.
-    fn host_address(&self, listener: &str, port: u16, placement: &Placement) -> Option<Address> {
+    fn host_address(
+        &self,
+        listener: &str,
+        port: u16,
+        placement: &Placement,
+    ) -> Option<ContainerAddress> {
         let shares_network = self.inspect.uses_host_network();
         // On the host's network, any process can hold the port.
         let is_vouched = !shares_network && *placement == Placement::Local;
@@ -102,7 +107,7 @@ impl Container {
                 Placement::Remote(engine) if is_wildcard(host) => engine.as_str(),
                 _ => wildcard_to_loopback(host),
             };
-            return Some(Address { host: host.to_owned(), port, basis });
+            return Some(ContainerAddress { host: host.to_owned(), port, basis });
         }
         None
     }
@@ -114,11 +119,11 @@ impl Container {
         })
     }
 
-    fn private_address(&self, listener: &str, port: u16) -> Option<Address> {
+    fn private_address(&self, listener: &str, port: u16) -> Option<ContainerAddress> {
         let mut networks = self.inspect.network_settings.networks.values();
         let own = networks.find_map(|it| it.ipv4.as_deref().or(it.ipv6.as_deref()))?;
         let host = if is_wildcard(listener) { own } else { listener };
-        Some(Address { host: host.to_owned(), port, basis: Basis::Private })
+        Some(ContainerAddress { host: host.to_owned(), port, basis: Basis::Private })
     }
 
     fn unreachable(&self, reason: String, hint: &str) -> Error {

@@ -4,7 +4,7 @@ use super::compose::Project;
 use crate::base::container::{Container, Error};
 
 /// Everything that a name can refer to.
-pub(in crate::base::container) struct Candidates<'a> {
+pub(in crate::base::container) struct ContainerCandidates<'a> {
     pub(in crate::base::container) name: &'a str,
     /// The container with that name, or whose ID starts with it.
     pub(in crate::base::container) inspected: Option<Container>,
@@ -14,7 +14,7 @@ pub(in crate::base::container) struct Candidates<'a> {
     pub(in crate::base::container) project: Option<Project>,
 }
 
-impl Candidates<'_> {
+impl ContainerCandidates<'_> {
     /// Returns whether the services cannot matter, which saves two runs of the engine's program.
     pub(in crate::base::container) fn is_settled(&self) -> bool {
         self.named()

@@ -6,10 +6,10 @@ use std::os::unix::fs::MetadataExt as _;
 use std::path::Path;
 use std::sync::Arc;
 
-use super::choice::Candidates;
+use super::choice::ContainerCandidates;
 use super::compose::Project;
 use super::inspect::Inspect;
-use super::process::Process;
+use super::process::ContainerProcess;
 use crate::base::container::runner::Call;
 use crate::base::container::{Engine, Error};
 
@@ -39,7 +39,7 @@ impl Container {
             result => Some(result?),
         };
         let project = Project::find(engine.runner);
-        let mut candidates = Candidates { name, inspected, services: Vec::new(), project };
+        let mut candidates = ContainerCandidates { name, inspected, services: Vec::new(), project };
         if !candidates.is_settled() {
             candidates.services = Self::of_service(engine, name).unwrap_or_default();
         }
@@ -162,7 +162,11 @@ impl Container {
 
     /// Returns the host of an engine that runs on another machine.
     pub(in crate::base::container) fn remote_host(&self) -> Result<Option<String>, Error> {
-        if Process::of(&self.inspect).is_some() { Ok(None) } else { self.engine.remote_host() }
+        if ContainerProcess::of(&self.inspect).is_some() {
+            Ok(None)
+        } else {
+            self.engine.remote_host()
+        }
     }
 }
 

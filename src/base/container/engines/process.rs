@@ -5,7 +5,7 @@ use std::os::unix::fs::MetadataExt as _;
 
 use super::inspect::Inspect;
 use crate::base::calendar::Timestamp;
-use crate::base::container::{Container, State};
+use crate::base::container::{Container, WorkloadState};
 use crate::base::os::procfs::{self, Stat, entry, process_age};
 
 /// How far the engine's record of a start can be from the kernel's, in seconds.
@@ -17,16 +17,18 @@ impl Container {
     /// A process is known by its ID and its start time. That of a remote engine is not found.
     pub(crate) fn running_command(&self) -> Option<Vec<String>> {
         let pid = self.inspect.state.pid?;
-        let age = Timestamp::now().since(State::of_container(&self.inspect).started?).as_secs_f64();
+        let age = Timestamp::now()
+            .since(WorkloadState::of_container(&self.inspect).started?)
+            .as_secs_f64();
         let is_own = (process_age(pid)? - age).abs() < START_TOLERANCE;
         is_own.then(|| procfs::command_line(pid).unwrap_or_default())
     }
 }
 
 /// The main process of a container.
-pub(in crate::base::container) struct Process(u64);
+pub(in crate::base::container) struct ContainerProcess(u64);
 
-impl Process {
+impl ContainerProcess {
     /// Returns `None` if this machine has no such process, as with a remote engine.
     pub(in crate::base::container) fn of(inspect: &Inspect) -> Option<Self> {
         let pid = inspect.state.pid?;
@@ -65,7 +67,7 @@ mod tests {
         let listener = TcpListener::bind("127.0.0.1:0").unwrap();
         let server = listener.local_addr().unwrap();
         let client = TcpStream::connect(server).unwrap();
-        let own = Process(std::process::id().into());
+        let own = ContainerProcess(std::process::id().into());
         let client_port = client.local_addr().unwrap().port();
         // Other tests open sockets, and a read of the table can then skip a line.
         let ask = |port, client| (0..20).filter_map(|_| own.is_connected(port, client)).max();

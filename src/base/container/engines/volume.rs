@@ -6,7 +6,7 @@ use super::inspect::{Inspect, Mount, MountKind, NamedVolume};
 use crate::base::container::Container;
 
 #[derive(Debug, Clone)]
-pub(crate) struct Volume {
+pub(crate) struct ContainerVolume {
     /// The path in the container.
     pub(crate) destination: PathBuf,
     /// The directory on the engine's host that has the files, also while the container is stopped.
@@ -17,16 +17,16 @@ pub(crate) struct Volume {
 
 impl Container {
     /// Lists the mounts. This asks the engine about each named volume.
-    pub(crate) fn volumes(&self) -> Vec<Volume> {
+    pub(crate) fn volumes(&self) -> Vec<ContainerVolume> {
         let names: Vec<_> =
             self.inspect.mounts.iter().filter_map(|it| it.name.as_deref()).collect();
         let call = self.engine.call(&["volume", "inspect"]).args(&names);
         let named = if names.is_empty() { Vec::new() } else { call.json().unwrap_or_default() };
-        Volume::list(&self.inspect, &named)
+        ContainerVolume::list(&self.inspect, &named)
     }
 }
 
-impl Volume {
+impl ContainerVolume {
     /// Lists the mounts of a container. A volume that `named` lacks counts as a plain directory.
     pub(crate) fn list(inspect: &Inspect, named: &[NamedVolume]) -> Vec<Self> {
         let plain = NamedVolume::default();

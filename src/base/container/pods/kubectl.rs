@@ -7,7 +7,7 @@ use super::manifest::{List, Manifest, Owner, PodContainer, StatefulSet};
 use super::pod_status::Event;
 use crate::base::container::error::Runtime;
 use crate::base::container::runner::Call;
-use crate::base::container::{Error, Runner, State};
+use crate::base::container::{Error, Runner, WorkloadState};
 use crate::base::excerpt::Url;
 
 /// The labels that name an application. The Pods of one StatefulSet agree on them.
@@ -183,7 +183,7 @@ impl Pod {
         let mut logs = vec![(self.name.clone(), call.spool(false)?)];
         // Between two restarts, both requests return the same run. The kubelet may also have
         // deleted the previous log.
-        let state = State::of_pod(&self.manifest);
+        let state = WorkloadState::of_pod(&self.manifest);
         if state.is_running
             && state.restarts > 0
             && let Ok(previous) = call.args(&["--previous"]).spool(false)
@@ -194,14 +194,14 @@ impl Pod {
     }
 
     /// Returns the Pod's state, with the failed probes and mounts that only its events show.
-    pub(crate) fn state_with_events(&self) -> Result<State, Error> {
+    pub(crate) fn state_with_events(&self) -> Result<WorkloadState, Error> {
         let metadata = &self.manifest.metadata;
         // The events of a static Pod carry the UID that the kubelet gave it.
         let uid = metadata.annotations.get("kubernetes.io/config.mirror").or(metadata.uid.as_ref());
         let selector = format!("involvedObject.uid={}", uid.map_or("", String::as_str));
         let call = self.call(&["get", "events", "-o", "json", "--field-selector", &selector]);
         let events: List<Event> = call.json()?;
-        Ok(State::of_pod(&self.manifest).with_events(&self.manifest, events.items))
+        Ok(WorkloadState::of_pod(&self.manifest).with_events(&self.manifest, events.items))
     }
 }
 

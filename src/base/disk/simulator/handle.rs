@@ -7,7 +7,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 
 use super::inode::{Inode, SECTOR};
-use super::{Fault, Random, Simulator, Step, stopped};
+use super::{DiskFault, Random, Simulator, Step, stopped};
 use crate::base::disk::memory::{Holder, checked_len, copy_out, fault};
 use crate::base::disk::{Error, Handle, Image, Lock, Window};
 
@@ -50,7 +50,7 @@ impl SimulatedFile {
     fn change(
         &self,
         operation: &'static str,
-        apply: impl FnOnce(&mut Inode, u64, Option<Fault>, &mut Random),
+        apply: impl FnOnce(&mut Inode, u64, Option<DiskFault>, &mut Random),
     ) -> Result<(), Error> {
         if !self.write {
             return Err(fault(operation, &self.path, io::ErrorKind::PermissionDenied));
@@ -119,8 +119,8 @@ impl Handle for SimulatedFile {
             let part = part.saturating_sub(start % SECTOR).min(bytes.len());
             let written = match injected {
                 None => bytes,
-                Some(Fault::NoSpace) => &[],
-                Some(Fault::Io | Fault::Short) => &bytes[..part],
+                Some(DiskFault::NoSpace) => &[],
+                Some(DiskFault::Io | DiskFault::Short) => &bytes[..part],
             };
             if !written.is_empty() {
                 inode.write(number, written, start);

@@ -120,7 +120,7 @@ fn a_failed_sync_drops_what_it_did_not_write() {
         let file = simulator.open(Path::new("f"), Open::New(0o600)).unwrap();
         simulator.sync_dir(Path::new("")).unwrap();
         file.write_at(&[b'a'; SECTOR], 0).unwrap();
-        simulator.fail_at(simulator.operations(), Fault::Io);
+        simulator.fail_at(simulator.operations(), DiskFault::Io);
         let error = file.sync_data().unwrap_err().to_string();
         assert!(error.contains("f: fdatasync: Input/output error"), "{error}");
         assert_eq!(content(&simulator, "f").unwrap(), [b'a'; SECTOR], "still readable");
@@ -140,7 +140,7 @@ fn a_failed_sync_drops_what_it_did_not_write() {
 fn the_nth_operation_fails_or_stops_the_machine() {
     let simulator = Simulator::new(7);
     let file = simulator.open(Path::new("f"), Open::New(0o600)).unwrap();
-    simulator.fail_at(1, Fault::Short);
+    simulator.fail_at(1, DiskFault::Short);
     simulator.stop_at(3);
     assert!(file.write_at(&[1; 100], 0).unwrap_err().to_string().contains("No space left"));
     assert!(file.length().unwrap() <= 100);

@@ -8,10 +8,10 @@ mod status;
 mod tcp;
 
 pub(crate) use locks::{Flock, flocks};
-pub(crate) use mountinfo::{Mount, mounts};
+pub(crate) use mountinfo::{MountEntry, mounts};
 pub(crate) use process::{
     command_line, entry, environment, open_files, pids, processes_named, program_name,
 };
 pub(crate) use stat::{Stat, boot_time, process_age};
-pub(crate) use status::{Status, innermost_pid};
+pub(crate) use status::{ProcStatus, innermost_pid};
 pub(crate) use tcp::tcp_sockets;

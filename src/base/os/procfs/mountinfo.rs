@@ -16,7 +16,7 @@ const ESCAPES: [(&str, &str); 4] =
 
 /// The directory `root` of a device, mounted at `point`.
 #[derive(Debug, PartialEq, Eq)]
-pub(crate) struct Mount {
+pub(crate) struct MountEntry {
     /// `MAJOR:MINOR`
     pub(crate) device: String,
     pub(crate) root: PathBuf,
@@ -28,12 +28,12 @@ pub(crate) struct Mount {
 }
 
 /// Returns the mounts that a process sees, in the kernel's order.
-pub(crate) fn mounts(pid: impl Display) -> Vec<Mount> {
+pub(crate) fn mounts(pid: impl Display) -> Vec<MountEntry> {
     let table = fs::read(entry(pid, "mountinfo")).unwrap_or_default();
-    String::from_utf8_lossy(&table).lines().filter_map(Mount::parse).collect()
+    String::from_utf8_lossy(&table).lines().filter_map(MountEntry::parse).collect()
 }
 
-impl Mount {
+impl MountEntry {
     pub(crate) fn parse(line: &str) -> Option<Self> {
         let (mount, superblock) = line.split_once(" - ")?;
         let fields = Vec::from_iter(mount.split(' '));
@@ -65,7 +65,7 @@ mod tests {
 
     #[test]
     fn any_number_of_tags_is_skipped() {
-        let expected = Some(Mount {
+        let expected = Some(MountEntry {
             device: "8:1".into(),
             root: "/a b".into(),
             point: r"/c\d".into(),
@@ -75,9 +75,9 @@ mod tests {
         });
         for tags in ["", " shared:1", " shared:1 master:2"] {
             let line = format!(r"3 1 8:1 /a\040b /c\134d rw,noatime{tags} - ext4 /dev/sda1 ro,acl");
-            assert_eq!(Mount::parse(&line), expected, "{line}");
+            assert_eq!(MountEntry::parse(&line), expected, "{line}");
         }
-        assert_eq!(Mount::parse("3 1 8:1 /"), None);
+        assert_eq!(MountEntry::parse("3 1 8:1 /"), None);
     }
 
     #[test]

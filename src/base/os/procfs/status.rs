@@ -6,9 +6,9 @@ use std::path::Path;
 use super::entry;
 
 /// The `status` file of a process or a thread.
-pub(crate) struct Status(String);
+pub(crate) struct ProcStatus(String);
 
-impl Status {
+impl ProcStatus {
     pub(crate) fn read(file: &Path) -> Option<Self> {
         fs::read_to_string(file).ok().map(Self)
     }
@@ -33,7 +33,7 @@ impl Status {
 
 /// Returns the ID that a process has in its own PID namespace.
 pub(crate) fn innermost_pid(pid: i32) -> Option<i32> {
-    Status::read(&entry(pid, "status"))?.innermost_pid()
+    ProcStatus::read(&entry(pid, "status"))?.innermost_pid()
 }
 
 #[cfg(test)]
@@ -44,10 +44,10 @@ mod tests {
     fn fields_are_found_by_name() {
         let text = "Name:\tetcd\nState:\tD (disk sleep)\nNSpid:\t4711\t1\n\
                     voluntary_ctxt_switches:\t30\nnonvoluntary_ctxt_switches:\t4\n";
-        let status = Status(text.to_owned());
+        let status = ProcStatus(text.to_owned());
         assert!(status.is_in_uninterruptible_wait());
         assert_eq!(status.context_switches(), 34);
         assert_eq!(status.innermost_pid(), Some(1));
-        assert!(!Status("State:\tS (sleeping)\n".to_owned()).is_in_uninterruptible_wait());
+        assert!(!ProcStatus("State:\tS (sleeping)\n".to_owned()).is_in_uninterruptible_wait());
     }
 }

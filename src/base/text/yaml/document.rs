@@ -33,7 +33,7 @@ pub(super) const NOT_A_MAP: &str = "must be a map of `name: value` pairs";
 
 /// What a document is read for, which decides its limits.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Purpose {
+pub(crate) enum DocumentPurpose {
     Seed,
     Keys,
     Access,
@@ -41,7 +41,7 @@ pub(crate) enum Purpose {
     Contexts,
 }
 
-impl Purpose {
+impl DocumentPurpose {
     /// Bounds the memory of a document, because a node takes about 50 bytes however short its text
     /// is. A seed has no limit, because every stored seed must load.
     fn check_nodes(self, count: usize) -> Result<(), &'static str> {
@@ -76,7 +76,7 @@ impl Purpose {
 }
 
 #[derive(Clone)]
-pub(crate) struct Node {
+pub(crate) struct YamlNode {
     pub(crate) line: usize,
     value: Value,
 }
@@ -96,7 +96,7 @@ enum Value {
 
 /// The nodes of a list or a map.
 struct Children {
-    nodes: Box<[Node]>,
+    nodes: Box<[YamlNode]>,
     /// The levels of lists and maps, including this one.
     depth: usize,
     /// The size with all aliases expanded.
@@ -104,25 +104,25 @@ struct Children {
 }
 
 impl Children {
-    fn new(nodes: Vec<Node>) -> Self {
-        let depth = 1 + nodes.iter().map(Node::depth).max().unwrap_or(0);
-        let bytes = nodes.iter().map(Node::expanded_bytes).sum();
+    fn new(nodes: Vec<YamlNode>) -> Self {
+        let depth = 1 + nodes.iter().map(YamlNode::depth).max().unwrap_or(0);
+        let bytes = nodes.iter().map(YamlNode::expanded_bytes).sum();
         Self { nodes: nodes.into(), depth, bytes }
     }
 
-    fn pairs(&self) -> &[[Node; 2]] {
+    fn pairs(&self) -> &[[YamlNode; 2]] {
         self.nodes.as_chunks::<2>().0
     }
 }
 
 /// One `name: value` pair of a map.
-pub(crate) struct Entry {
+pub(crate) struct YamlEntry {
     pub(crate) name: Bytes,
     /// The `line` of this node is the line of the name.
-    pub(crate) value: Node,
+    pub(crate) value: YamlNode,
 }
 
-impl Entry {
+impl YamlEntry {
     /// Returns the error for a field without a value.
     pub(crate) fn empty_error(&self) -> Error {
         self.value.error(format!(
@@ -135,15 +135,15 @@ impl Entry {
 
 /// The entries of a map whose names have been checked.
 #[derive(Clone)]
-pub(crate) struct Entries<'a>(std::slice::Iter<'a, [Node; 2]>);
+pub(crate) struct YamlEntries<'a>(std::slice::Iter<'a, [YamlNode; 2]>);
 
-impl Iterator for Entries<'_> {
-    type Item = Entry;
+impl Iterator for YamlEntries<'_> {
+    type Item = YamlEntry;
 
-    fn next(&mut self) -> Option<Entry> {
+    fn next(&mut self) -> Option<YamlEntry> {
         let [key, value] = self.0.next()?;
-        let value = Node { line: key.line, ..value.clone() };
-        Some(Entry { name: key.as_scalar()?.clone(), value })
+        let value = YamlNode { line: key.line, ..value.clone() };
+        Some(YamlEntry { name: key.as_scalar()?.clone(), value })
     }
 
     fn size_hint(&self) -> (usize, Option<usize>) {
@@ -155,17 +155,17 @@ impl Iterator for Entries<'_> {
 struct Parent {
     line: usize,
     anchor: usize,
-    nodes: Vec<Node>,
+    nodes: Vec<YamlNode>,
     is_flow: bool,
 }
 
 /// Parses a file with at most one document. Returns `None` if the file is empty.
-pub(crate) fn parse(text: &str, purpose: Purpose) -> Result<Option<Node>, Error> {
+pub(crate) fn parse(text: &str, purpose: DocumentPurpose) -> Result<Option<YamlNode>, Error> {
     let mut alias_bytes = 0;
     let mut node_count = 0;
-    let mut anchors = HashMap::<usize, Node>::new();
+    let mut anchors = HashMap::<usize, YamlNode>::new();
     let mut parents = Vec::<Parent>::new();
-    let mut documents = Vec::<Node>::new();
+    let mut documents = Vec::<YamlNode>::new();
     let mut previous_line = None;
     let mut block = BytesMut::new();
     let escaped = escape_json(text);
@@ -197,7 +197,7 @@ pub(crate) fn parse(text: &str, purpose: Purpose) -> Result<Option<Node>, Error>
                 let is_blank = span.slice(text) != Some(&scalar_text);
                 let value = scalar(&scalar_text, style, tag.as_deref(), is_blank, &mut block);
                 let value = value.map_err(|reason| Error::new(line, reason))?;
-                (anchor, Node { line, value })
+                (anchor, YamlNode { line, value })
             }
             Event::Alias(anchor) => {
                 let Some(node) = anchors.get(&anchor) else {
@@ -211,7 +211,7 @@ pub(crate) fn parse(text: &str, purpose: Purpose) -> Result<Option<Node>, Error>
                         format!("the aliases expand to more than {limit} MiB"),
                     ));
                 }
-                (0, Node { line, ..node.clone() })
+                (0, YamlNode { line, ..node.clone() })
             }
             Event::SequenceStart(style, anchor, _) | Event::MappingStart(style, anchor, _) => {
                 let is_flow = style == StructureStyle::Flow;
@@ -225,7 +225,7 @@ pub(crate) fn parse(text: &str, purpose: Purpose) -> Result<Option<Node>, Error>
                     return Err(Error::new(line, TOO_DEEP));
                 }
                 let kind = if event == Event::MappingEnd { Value::Map } else { Value::List };
-                (anchor, Node { line, value: kind(Rc::new(children)) })
+                (anchor, YamlNode { line, value: kind(Rc::new(children)) })
             }
             _ => continue,
         };
@@ -244,7 +244,12 @@ pub(crate) fn parse(text: &str, purpose: Purpose) -> Result<Option<Node>, Error>
     Ok(documents.pop())
 }
 
-fn syntax_error(text: &str, error: &ScanError, is_in_flow: bool, purpose: Purpose) -> Error {
+fn syntax_error(
+    text: &str,
+    error: &ScanError,
+    is_in_flow: bool,
+    purpose: DocumentPurpose,
+) -> Error {
     let start = *error.marker();
     if matches!(error.kind(), ErrorKind::RecursionLimitExceeded) {
         return Error::new(start.line(), TOO_DEEP);
@@ -325,7 +330,7 @@ pub(crate) fn quoted(name: &[u8]) -> String {
     format!("{:?}", String::from_utf8_lossy(name))
 }
 
-impl Node {
+impl YamlNode {
     pub(crate) fn error(&self, reason: impl ToString) -> Error {
         Error::new(self.line, reason)
     }
@@ -369,11 +374,14 @@ impl Node {
 
     /// Returns the fields without a value, in file order. The first `skipped_levels` of nested maps
     /// and lists are not searched.
-    pub(crate) fn empty_fields(&self, skipped_levels: usize) -> Vec<Entry> {
+    pub(crate) fn empty_fields(&self, skipped_levels: usize) -> Vec<YamlEntry> {
         let below = skipped_levels.saturating_sub(1);
         let of_pair = |[name, value]: &[Self; 2]| match (&name.value, &value.value) {
             (Value::Scalar(text), Value::Null { .. }) if skipped_levels == 0 => {
-                vec![Entry { name: text.clone(), value: Self { line: name.line, ..value.clone() } }]
+                vec![YamlEntry {
+                    name: text.clone(),
+                    value: Self { line: name.line, ..value.clone() },
+                }]
             }
             _ => value.empty_fields(below),
         };
@@ -422,7 +430,7 @@ impl Node {
     }
 
     /// Returns the entries of a map in file order. Their names are unique and not empty.
-    pub(crate) fn entries(&self, subject: &str) -> Result<Entries<'_>, Error> {
+    pub(crate) fn entries(&self, subject: &str) -> Result<YamlEntries<'_>, Error> {
         let pairs = match &self.value {
             Value::Null { .. } => &[],
             Value::Map(children) => children.pairs(),
@@ -440,7 +448,7 @@ impl Node {
                 return Err(key.error(format!("{name} is already defined on line {line}")));
             }
         }
-        Ok(Entries(pairs.iter()))
+        Ok(YamlEntries(pairs.iter()))
     }
 
     /// Returns the value of each of `names`, and rejects any other field.
@@ -450,7 +458,7 @@ impl Node {
         names: [&str; N],
     ) -> Result<[Option<Self>; N], Error> {
         let mut fields = [const { None }; N];
-        for Entry { name, value } in self.entries(subject)? {
+        for YamlEntry { name, value } in self.entries(subject)? {
             let Some(index) = names.iter().position(|known| name == *known) else {
                 let name = quoted(&name);
                 let names = names.join(", ");

@@ -6,7 +6,7 @@ use encoding_rs::UTF_8;
 use serde_saphyr::granit_parser::{ErrorKind, Event, Parser};
 
 use super::document::{MAX_DEPTH, MAX_NAME_CHARS, NOT_A_MAP, TOO_DEEP, options};
-use super::{Error, Purpose, parse};
+use super::{DocumentPurpose, Error, parse};
 
 /// The number of bytes that a reader examines before it reads the rest.
 pub(crate) const HEAD_BYTES: u64 = 1 << 20;
@@ -35,7 +35,7 @@ pub(crate) fn check_head(head: &[u8]) -> Result<(), Error> {
             }
             Err(_) if may_be_json || has_reached_cut.get() => return Ok(()),
             // Report the error as for a short file, with its advice.
-            Err(_) => return parse(&text, Purpose::Keys).map(drop),
+            Err(_) => return parse(&text, DocumentPurpose::Keys).map(drop),
         };
         let line = span.start.line();
         match event {

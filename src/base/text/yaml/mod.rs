@@ -9,6 +9,6 @@ mod error;
 mod head;
 mod spelling;
 
-pub(crate) use document::{Entries, Entry, Node, Purpose, parse, quoted};
+pub(crate) use document::{DocumentPurpose, YamlEntries, YamlEntry, YamlNode, parse, quoted};
 pub(crate) use error::Error;
 pub(crate) use head::{HEAD_BYTES, check_head};

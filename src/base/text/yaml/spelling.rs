@@ -2,7 +2,7 @@
 
 use serde_saphyr::granit_parser::Marker;
 
-use super::Purpose;
+use super::DocumentPurpose;
 
 /// The characters that an unquoted value cannot start with.
 const SPECIAL: [char; 6] = ['!', '*', '@', '%', '>', '|'];
@@ -18,7 +18,7 @@ pub(super) fn quoting_advice(
     text: &str,
     start: Marker,
     has_flow_parent: bool,
-    purpose: Purpose,
+    purpose: DocumentPurpose,
 ) -> Option<String> {
     let (before, rest) = text.split_at_checked(start.byte_offset()?)?;
     let first = rest.chars().next().filter(|first| SPECIAL.contains(first))?;
@@ -34,7 +34,8 @@ pub(super) fn quoting_advice(
     }
     let value = value.trim_end();
     // Any value of the other formats can be a password.
-    let limit = if purpose == Purpose::Transaction { MAX_SHOWN_BYTES } else { MAX_PUBLIC_BYTES };
+    let limit =
+        if purpose == DocumentPurpose::Transaction { MAX_SHOWN_BYTES } else { MAX_PUBLIC_BYTES };
     if value.len() > limit {
         return Some(format!("put the value in quotes, as in \"{first}...\""));
     }

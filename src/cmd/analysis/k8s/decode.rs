@@ -8,11 +8,11 @@ use base64::prelude::{BASE64_STANDARD, Engine as _};
 use super::TaskError;
 use crate::base::text::bounded;
 use crate::cmd::analysis::KubernetesArgs;
-use crate::cmd::output::Format;
+use crate::cmd::output::OutputFormat;
 use crate::cmd::output::{warn, write_note};
 use crate::cmd::{Error, Exit};
 use crate::keys::analysis::audit::NOT_AN_OBJECT;
-use crate::keys::kubernetes::{Warning, mask_secret};
+use crate::keys::kubernetes::{DecodeWarning, mask_secret};
 
 /// More than any server accepts in one request.
 const MAX_INPUT_BYTES: u64 = 64 << 20;
@@ -32,7 +32,7 @@ impl DecodeArgs {
     pub(crate) const HELP: &str = "The input is one value: as stored, in base64 or hexadecimal, or \
         as `etcdctl get KEY` prints it.";
 
-    pub(crate) fn run(&self, format: Format, out: &mut dyn Write) -> Result<Exit, TaskError> {
+    pub(crate) fn run(&self, format: OutputFormat, out: &mut dyn Write) -> Result<Exit, TaskError> {
         let printer = self.kubernetes.printer(format)?;
         let input = match &self.args[..] {
             [] => read(OsStr::new("-"))?,
@@ -68,7 +68,7 @@ impl DecodeArgs {
         }
         decoded.warnings.iter().for_each(warn);
         printer.write(&decoded.object, out)?;
-        Ok(if decoded.warnings.iter().any(Warning::is_damage) {
+        Ok(if decoded.warnings.iter().any(DecodeWarning::is_damage) {
             Exit::Error
         } else {
             Exit::Success

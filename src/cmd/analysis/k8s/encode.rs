@@ -10,7 +10,9 @@ use super::decode::read;
 use crate::base::diagnostic::Diagnostic;
 use crate::cmd::analysis::note;
 use crate::cmd::{Error, Exit};
-use crate::keys::kubernetes::{Defect, EncodeError, StoredAs, encode, parse_object, validate};
+use crate::keys::kubernetes::{
+    ObjectDefect, ObjectEncodeError, StoredAs, encode, parse_object, validate,
+};
 
 #[derive(Debug, clap::Args)]
 pub(crate) struct EncodeArgs {
@@ -73,17 +75,21 @@ fn only_item(mut document: Value) -> Result<Value, String> {
     }
 }
 
-pub(crate) fn warn_of_defects(defects: &[Defect]) {
+pub(crate) fn warn_of_defects(defects: &[ObjectDefect]) {
     explain_defects(defects)
         .for_each(|it| note(it.map_text(|text| Diagnostic::warning(text).to_string())));
 }
 
 /// Adds the consequence and the next step to each defect.
-pub(crate) fn explain_defects(defects: &[Defect]) -> impl Iterator<Item = Diagnostic> {
+pub(crate) fn explain_defects(defects: &[ObjectDefect]) -> impl Iterator<Item = Diagnostic> {
     defects.iter().map(|defect| {
         Diagnostic::new(format_args!("{defect}: {}", defect.consequence())).hints(match defect {
-            Defect::Yaml => Some("use kubectl, or convert the object with `ekctl k8s encode`"),
-            Defect::NoUid => Some("set the object's earlier UID, or a new one from `uuidgen`"),
+            ObjectDefect::Yaml => {
+                Some("use kubectl, or convert the object with `ekctl k8s encode`")
+            }
+            ObjectDefect::NoUid => {
+                Some("set the object's earlier UID, or a new one from `uuidgen`")
+            }
             _ => None,
         })
     })
@@ -94,13 +100,15 @@ pub(crate) fn bypass_warning() -> Diagnostic {
 }
 
 /// Adds the next step to an error.
-pub(crate) fn explain_encoding(error: &EncodeError) -> Diagnostic {
+pub(crate) fn explain_encoding(error: &ObjectEncodeError) -> Diagnostic {
     Diagnostic::new(error).hints(match error {
-        EncodeError::Masked(_) => Some("decode the Secret again with --show-secrets"),
-        EncodeError::UnknownField(_) | EncodeError::UnknownKind(_) => {
+        ObjectEncodeError::Masked(_) => Some("decode the Secret again with --show-secrets"),
+        ObjectEncodeError::UnknownField(_) | ObjectEncodeError::UnknownKind(_) => {
             Some("check the spelling; a newer Kubernetes release may need a newer etcdkit")
         }
-        EncodeError::WrongType { expected: "a string", .. } => Some("put the value in quotes"),
-        EncodeError::WrongType { .. } | EncodeError::NoKind => None,
+        ObjectEncodeError::WrongType { expected: "a string", .. } => {
+            Some("put the value in quotes")
+        }
+        ObjectEncodeError::WrongType { .. } | ObjectEncodeError::NoKind => None,
     })
 }

@@ -4,15 +4,15 @@ use std::collections::BTreeMap;
 use std::io::{self, Write};
 
 use super::task::no_objects;
-use super::{Selected, Task, TaskError};
+use super::{KubernetesTask, Selected, TaskError};
 use crate::base::os::parallel;
 use crate::cmd::analysis::{KubernetesArgs, KubernetesPrinter, count, escape, note};
-use crate::cmd::output::Format;
+use crate::cmd::output::OutputFormat;
 use crate::cmd::output::{warn, write_hint};
-use crate::cmd::selection::{Keys, find_mistakes};
+use crate::cmd::selection::{CandidateKeys, find_mistakes};
 use crate::cmd::{Error, Exit, Mode, Progress};
-use crate::keys::analysis::manifests::{Collector, Manifest, Manifests};
-use crate::keys::analysis::{Selector, Source};
+use crate::keys::analysis::manifests::{CollectedManifest, ManifestCollector, Manifests};
+use crate::keys::analysis::{KeySelector, KeySource};
 use crate::keys::kubernetes::manifest::Omission;
 
 /// Client-side apply copies the object into an annotation, which has this limit.
@@ -44,16 +44,16 @@ pub(crate) struct ManifestFlags {
     verbose: bool,
 }
 
-impl Task for ManifestFlags {
+impl KubernetesTask for ManifestFlags {
     fn selected(&self) -> &Selected {
         &self.selected
     }
 
     fn run(
         &self,
-        source: &dyn Source,
-        selector: &Selector,
-        format: Format,
+        source: &dyn KeySource,
+        selector: &KeySelector,
+        format: OutputFormat,
         out: &mut dyn Write,
     ) -> Result<Exit, TaskError> {
         if self.no_dependencies && self.only_dependencies {
@@ -64,7 +64,7 @@ impl Task for ManifestFlags {
         }
         let printer = self.kubernetes.printer(format)?;
         let progress = Progress::start(Mode::Native, "decoding");
-        let mut found = Collector {
+        let mut found = ManifestCollector {
             source,
             selector,
             decoder: printer.decoder(),
@@ -80,7 +80,8 @@ impl Task for ManifestFlags {
             found.unreadable.retain(|(key, _)| selector.contains(key));
         }
         // An exclusion can also name a dependency, which is outside the selection.
-        find_mistakes(selector, &Selector::all(), &[], &[Keys::Live(source)])?.reject()?;
+        find_mistakes(selector, &KeySelector::all(), &[], &[CandidateKeys::Live(source)])?
+            .reject()?;
         // A pipe to kubectl must get all manifests or none.
         self.check(&found, selector)?;
         write_manifests(&mut found.manifests, &printer, out)?;
@@ -106,7 +107,7 @@ impl ManifestFlags {
         selection needs are added. A summary goes to stderr. Secrets are never masked, so a \
         selection that has any needs --show-secrets or --skip-secrets.";
 
-    fn check(&self, found: &Manifests, selector: &Selector) -> Result<(), TaskError> {
+    fn check(&self, found: &Manifests, selector: &KeySelector) -> Result<(), TaskError> {
         let unreadable = found.unreadable.iter().map(|(key, error)| (error.as_str(), escape(key)));
         self.warn_grouped(unreadable.collect());
         if !found.unreadable.is_empty() && !self.skip_unreadable {
@@ -159,10 +160,10 @@ impl ManifestFlags {
         }
     }
 
-    fn report_warnings(&self, manifests: &[Manifest]) {
+    fn report_warnings(&self, manifests: &[CollectedManifest]) {
         let mut added = Vec::new();
         let mut warnings = Vec::new();
-        for Manifest { object, warnings: own, is_selected, .. } in manifests {
+        for CollectedManifest { object, warnings: own, is_selected, .. } in manifests {
             if !is_selected {
                 added.push(object.to_string());
             }
@@ -207,11 +208,11 @@ impl ManifestFlags {
 
 /// Prints the manifests, and adds a warning to each one that is too large.
 fn write_manifests(
-    manifests: &mut [Manifest],
+    manifests: &mut [CollectedManifest],
     printer: &KubernetesPrinter,
     out: &mut dyn Write,
 ) -> io::Result<()> {
-    let render = |manifest: &mut Manifest, text: &mut Vec<u8>| {
+    let render = |manifest: &mut CollectedManifest, text: &mut Vec<u8>| {
         if manifest.object.0.to_string().len() > MAX_ANNOTATION_BYTES {
             manifest.warnings.push("too large for client-side apply; use --server-side".into());
         }
@@ -226,6 +227,6 @@ fn write_manifests(
     Ok(())
 }
 
-fn has_kind(manifests: &[Manifest], kind: &str) -> bool {
+fn has_kind(manifests: &[CollectedManifest], kind: &str) -> bool {
     manifests.iter().any(|manifest| manifest.object.built_in_kind() == kind)
 }

@@ -12,4 +12,4 @@ pub(crate) use encode::{
     EncodeArgs, bypass_warning, explain_defects, explain_encoding, warn_of_defects,
 };
 pub(crate) use manifests::ManifestFlags;
-pub(crate) use task::{Selected, Task, TaskError};
+pub(crate) use task::{KubernetesTask, Selected, TaskError};

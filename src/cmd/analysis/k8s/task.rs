@@ -3,11 +3,11 @@
 use std::ffi::OsString;
 use std::io::{self, Write};
 
-use crate::cmd::output::Format;
+use crate::cmd::output::OutputFormat;
 use crate::cmd::selection::SelectorArgs;
 use crate::cmd::{Error, Exit};
-use crate::keys::analysis::{Selector, Source, SourceError};
-use crate::keys::kubernetes::ConfigError;
+use crate::keys::analysis::{KeySelector, KeySource, SourceError};
+use crate::keys::kubernetes::EncryptionConfigError;
 
 /// Keeps a read error apart, because `ekctl` can ask the cluster about its cause.
 #[derive(Debug)]
@@ -16,7 +16,7 @@ pub(crate) enum TaskError {
     Other(Error),
 }
 
-pub(super) fn no_objects(selector: &Selector) -> Error {
+pub(super) fn no_objects(selector: &KeySelector) -> Error {
     Error::new(format_args!("found no Kubernetes objects; searched {selector}")).hint(
         "deleted objects need --rev or an older backup, and a custom --etcd-prefix \
          needs --k8s-root",
@@ -38,8 +38,8 @@ impl From<Error> for TaskError {
     }
 }
 
-impl From<ConfigError> for TaskError {
-    fn from(error: ConfigError) -> Self {
+impl From<EncryptionConfigError> for TaskError {
+    fn from(error: EncryptionConfigError) -> Self {
         Error::usage(error).into()
     }
 }
@@ -68,14 +68,14 @@ pub(crate) struct Selected {
 }
 
 /// A command that reads a selection from a cluster or a file.
-pub(crate) trait Task {
+pub(crate) trait KubernetesTask {
     fn selected(&self) -> &Selected;
 
     fn run(
         &self,
-        source: &dyn Source,
-        selector: &Selector,
-        format: Format,
+        source: &dyn KeySource,
+        selector: &KeySelector,
+        format: OutputFormat,
         out: &mut dyn Write,
     ) -> Result<Exit, TaskError>;
 }

@@ -8,7 +8,7 @@ use crate::cmd::config::contexts::ClusterContext;
 use crate::cmd::config::flag::Flag;
 
 #[derive(Debug, Default)]
-pub(crate) struct Guard {
+pub(crate) struct ContextGuard {
     /// The name of the read-only context that guards the command.
     pub(crate) read_only: Option<String>,
     /// An overridden read-only context and its container. Only the engine knows whether
@@ -16,7 +16,7 @@ pub(crate) struct Guard {
     pub(crate) container: Option<(String, String)>,
 }
 
-impl Guard {
+impl ContextGuard {
     pub(super) fn of_applied(name: &str, context: &ClusterContext) -> Self {
         Self { read_only: context.is_read_only().then(|| name.to_owned()), container: None }
     }

@@ -1,12 +1,12 @@
 //! The flags and the variables of a command, and the rules by which a variable is dropped.
 
 use super::layer::Layer;
-use super::sources::Source;
+use super::sources::FlagSource;
 use crate::cmd::Error;
 use crate::cmd::config::contexts::{ClusterContext, ContextError};
 use crate::cmd::config::flag::Flag;
 use crate::cmd::config::local_server::LocalServer;
-use crate::cmd::config::variables::Variables;
+use crate::cmd::config::variables::FlagVariables;
 use crate::cmd::parser::Inherited;
 
 /// The selectors of which a command can have only one. `--kube-context` belongs to `--pod`.
@@ -24,13 +24,17 @@ pub(super) struct Inputs {
 }
 
 impl Inputs {
-    pub(super) fn new(line: &Inherited, variables: Variables) -> Self {
-        let Variables { given, local, .. } = variables;
+    pub(super) fn new(line: &Inherited, variables: FlagVariables) -> Self {
+        let FlagVariables { given, local, .. } = variables;
         let source = |flag: Flag| {
-            if local.has_set(flag.variable()) { Source::LocalServer } else { Source::Variable }
+            if local.has_set(flag.variable()) {
+                FlagSource::LocalServer
+            } else {
+                FlagSource::Variable
+            }
         };
         let variables = Layer::new(&given, source);
-        Self { line: Layer::new(&line.given, |_| Source::Flag), variables, local }
+        Self { line: Layer::new(&line.given, |_| FlagSource::Flag), variables, local }
     }
 
     pub(super) fn has(&self, flag: Flag) -> bool {

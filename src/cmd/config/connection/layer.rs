@@ -2,7 +2,7 @@
 
 use std::ffi::OsStr;
 
-use super::sources::{Source, Sources};
+use super::sources::{FlagSource, FlagSources};
 use crate::cmd::config::flag::Flag;
 use crate::cmd::parser::Given;
 
@@ -10,7 +10,7 @@ use crate::cmd::parser::Given;
 struct Entry {
     flag: Flag,
     given: Given,
-    source: Source,
+    source: FlagSource,
 }
 
 /// The connection flags of the command line, of the variables or of a context, or their merger.
@@ -19,7 +19,7 @@ pub(super) struct Layer(Vec<Entry>);
 
 impl Layer {
     /// Takes the connection flags among `given`.
-    pub(super) fn new(given: &[Given], source: impl Fn(Flag) -> Source) -> Self {
+    pub(super) fn new(given: &[Given], source: impl Fn(Flag) -> FlagSource) -> Self {
         let entry = |given: &Given| {
             let flag = Flag::named(&given.name)?;
             Some(Entry { flag, given: given.clone(), source: source(flag) })
@@ -71,13 +71,13 @@ impl Layer {
         self.0.retain(|entry| keeps(entry.flag));
     }
 
-    pub(super) fn sources(&self) -> Sources {
-        Sources(self.0.iter().map(|entry| (entry.flag, entry.source.clone())).collect())
+    pub(super) fn sources(&self) -> FlagSources {
+        FlagSources(self.0.iter().map(|entry| (entry.flag, entry.source.clone())).collect())
     }
 
     /// Returns the flags that do not come from the command line.
     pub(super) fn into_implicit(self) -> impl Iterator<Item = Given> {
-        self.0.into_iter().filter(|entry| entry.source != Source::Flag).map(|entry| entry.given)
+        self.0.into_iter().filter(|entry| entry.source != FlagSource::Flag).map(|entry| entry.given)
     }
 
     fn entry(&self, flag: Flag) -> Option<&Entry> {

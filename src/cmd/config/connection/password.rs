@@ -2,7 +2,7 @@
 
 use std::path::PathBuf;
 
-use super::Setting;
+use super::ConnectionSetting;
 use super::inputs::Inputs;
 use super::layer::Layer;
 use crate::base::password;
@@ -24,7 +24,7 @@ impl PendingPassword {
         let password = match self {
             Self::File(file) => Some(password::read_file(&file).map_err(|error| {
                 Error::usage(format!("cannot read --password-file {}: {error}", file.display()))
-                    .suspect(&[Setting::Login])
+                    .suspect(&[ConnectionSetting::Login])
             })?),
             Self::Context { name, mut context } => {
                 if !may_prompt {

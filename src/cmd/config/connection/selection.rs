@@ -4,7 +4,7 @@ use super::inputs::Inputs;
 use crate::cmd::config::contexts::{ClusterContext, ContextError, SavedContexts};
 use crate::cmd::config::flag::Flag;
 
-pub(super) enum Selection {
+pub(super) enum ContextSelection {
     Applied(String, ClusterContext),
     /// The flag or its variable selects a cluster. The context can still guard the command.
     Overridden(Flag, Option<(String, ClusterContext)>),
@@ -15,7 +15,7 @@ pub(super) enum Selection {
 pub(super) fn select(
     inputs: &Inputs,
     saved: Result<SavedContexts, ContextError>,
-) -> Result<Selection, ContextError> {
+) -> Result<ContextSelection, ContextError> {
     let named = inputs.merged().context_name();
     let chosen = saved.and_then(|saved| {
         let chosen = saved.contexts.chosen(named.as_deref(), &saved.file)?;
@@ -24,13 +24,13 @@ pub(super) fn select(
     if inputs.line.context_name().is_none()
         && let Some(flag) = Flag::SELECTORS.into_iter().find(|flag| inputs.has(*flag))
     {
-        return Ok(Selection::Overridden(flag, chosen.unwrap_or_default()));
+        return Ok(ContextSelection::Overridden(flag, chosen.unwrap_or_default()));
     }
     match chosen {
-        Ok(Some((name, context))) => Ok(Selection::Applied(name, context)),
-        Ok(None) => Ok(Selection::None),
+        Ok(Some((name, context))) => Ok(ContextSelection::Applied(name, context)),
+        Ok(None) => Ok(ContextSelection::None),
         // A missing home directory is an error only if a context was requested.
-        Err(ContextError::NoConfigDir) if named.is_none() => Ok(Selection::None),
+        Err(ContextError::NoConfigDir) if named.is_none() => Ok(ContextSelection::None),
         Err(error) => Err(error),
     }
 }

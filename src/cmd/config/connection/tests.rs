@@ -82,28 +82,28 @@ impl Scene {
         self
     }
 
-    fn resolve(&self) -> Result<Connection, Error> {
+    fn resolve(&self) -> Result<ResolvedConnection, Error> {
         let mut variables = self.variables.clone();
         let own = marker(EKD, |_| Some("ekd".into())).unwrap();
         variables.insert(MARKER.to_owned(), own.into());
         let local = LocalServer::from_variables(|name| variables.get(name).cloned());
         let variables = Vec::from_iter(variables.into_iter().map(|(k, v)| (k.into(), v)));
         let saved = SavedContexts { file: "config.yaml".into(), contexts: self.contexts.clone() };
-        resolve(&self.line, Variables::parse(&self.line, &[], &variables, local), Ok(saved))
+        resolve(&self.line, FlagVariables::parse(&self.line, &[], &variables, local), Ok(saved))
     }
 }
 
 /// Returns the recorded source of `flag`, after checking that the value is from there.
-fn source(connection: &Connection, flag: &str) -> String {
+fn source(connection: &ResolvedConnection, flag: &str) -> String {
     let label = match connection.sources.0.get(&Flag::named(flag).unwrap()) {
         None => "-",
-        Some(Source::Flag) => "flag",
-        Some(Source::Variable) => "var",
-        Some(Source::LocalServer) => "ekd",
-        Some(Source::Context(name)) => name,
+        Some(FlagSource::Flag) => "flag",
+        Some(FlagSource::Variable) => "var",
+        Some(FlagSource::LocalServer) => "ekd",
+        Some(FlagSource::Context(name)) => name,
     };
     let found =
-        Layer::new(&connection.flags.given, |_| Source::Flag).texts(Flag::named(flag).unwrap());
+        Layer::new(&connection.flags.given, |_| FlagSource::Flag).texts(Flag::named(flag).unwrap());
     let is_local_context = found == [EKD] && connection.context.as_deref() == Some(label);
     let expected = if label == "-" { Vec::new() } else { vec![value(flag, label)] };
     assert!(found == expected || is_local_context, "--{flag} is {found:?}, from {label}");
@@ -200,7 +200,7 @@ fn password_file_goes_with_the_user_of_the_context() {
     let scene = Scene::new().with_contexts("-", "--context full").with("user", "ekd");
     let connection = scene.with("password-file", "flag").resolve().unwrap();
     assert!(matches!(connection.password, Some(PendingPassword::File(_))));
-    let note = connection.sources.describe(Setting::Login).unwrap();
+    let note = connection.sources.describe(ConnectionSetting::Login).unwrap();
     assert_eq!(note, "the login comes from context named and --password-file");
 }
 

@@ -6,9 +6,9 @@ use super::report::explain;
 use crate::cmd::Error;
 use crate::cmd::analysis::KubernetesArgs;
 use crate::cmd::ctl::long_replay::FOR_HISTORY;
-use crate::cmd::ctl::session::Session;
+use crate::cmd::ctl::session::CtlSession;
 use crate::cmd::output::warn;
-use crate::keys::analysis::Selector;
+use crate::keys::analysis::KeySelector;
 use crate::ops::analysis::deleted_between;
 use crate::ops::edit::{Cutoff, read_at};
 
@@ -37,8 +37,8 @@ pub(crate) struct BulkArgs {
 }
 
 pub(crate) fn is_compacted(
-    session: &Session,
-    selector: &Selector,
+    session: &CtlSession,
+    selector: &KeySelector,
     revision: i64,
 ) -> Result<bool, Error> {
     let key = first_key(selector);
@@ -47,7 +47,7 @@ pub(crate) fn is_compacted(
 }
 
 /// Returns a key to read, because the user may have permission only for the selected keys.
-pub(super) fn first_key(selector: &Selector) -> Bytes {
+pub(super) fn first_key(selector: &KeySelector) -> Bytes {
     match selector.scopes().iter().find(|scope| !selector.is_speculative(scope)) {
         Some(scope) if !scope.start().is_empty() => scope.start().to_vec().into(),
         _ => vec![0].into(),
@@ -77,8 +77,8 @@ impl BulkArgs {
     /// Reads what `--keep-after` protects in a cluster at revision `current`.
     pub(super) fn cutoff(
         &self,
-        session: &Session,
-        selector: &Selector,
+        session: &CtlSession,
+        selector: &KeySelector,
         current: i64,
     ) -> Result<Option<Cutoff>, Error> {
         let Some(revision) = self.keep_after else { return Ok(None) };

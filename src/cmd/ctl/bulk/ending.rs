@@ -5,19 +5,19 @@
 
 use nix::sys::signal::Signal;
 
-use super::{EarlierRuns, Interrupt, UndoCommand};
+use super::{BulkInterrupt, EarlierRuns, UndoCommand};
 use crate::base::diagnostic::Diagnostic;
 use crate::base::os::signals::{ignore_signal, terminate_with};
 use crate::cmd::Error;
 use crate::cmd::analysis::count;
-use crate::cmd::ctl::session::Session;
+use crate::cmd::ctl::session::CtlSession;
 use crate::cmd::output::write_stderr;
-use crate::ops::edit::{Revisions, Written, read_at};
+use crate::ops::edit::{RevisionSet, WrittenRevisions, read_at};
 use crate::pb::errors;
 
 /// The kind of a change, which decides how a compaction affects a second run.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Kind {
+pub(crate) enum BulkKind {
     /// `del`, whose second run needs no history.
     Deletion,
     /// The values come from the current keys.
@@ -28,7 +28,7 @@ pub(crate) enum Kind {
     Restore(i64),
 }
 
-impl Kind {
+impl BulkKind {
     /// Says how to keep the old values that the change still needs.
     pub(super) fn before_compaction(self) -> Option<&'static str> {
         match self {
@@ -46,23 +46,23 @@ impl Kind {
 
 /// How far a change got.
 #[derive(Debug, Clone, Copy)]
-pub(crate) struct Tally {
+pub(crate) struct BulkTally {
     pub(crate) done: u64,
     /// `None` if the keys of a range were not counted.
     pub(crate) total: Option<u64>,
 }
 
 pub(crate) struct Ending<'a> {
-    pub(crate) session: &'a Session,
-    pub(crate) interrupt: &'a Interrupt<'a>,
-    pub(crate) kind: Kind,
+    pub(crate) session: &'a CtlSession,
+    pub(crate) interrupt: &'a BulkInterrupt<'a>,
+    pub(crate) kind: BulkKind,
     pub(crate) undo: &'a UndoCommand,
     pub(crate) keep_after: Option<i64>,
     pub(crate) earlier_runs: &'a EarlierRuns,
     /// The revision at which this run read the keys, if there is one.
     pub(crate) read_at: Option<i64>,
-    pub(crate) written: &'a Written,
-    pub(crate) tally: Tally,
+    pub(crate) written: &'a WrittenRevisions,
+    pub(crate) tally: BulkTally,
 }
 
 /// Which of the revisions that the advice needs were compacted.
@@ -85,7 +85,7 @@ impl Ending<'_> {
         };
         match self.interrupt.signal.get() {
             // A shell loop of deletions stops only if the signal itself ends the process.
-            Some(signal) if self.kind == Kind::Deletion => {
+            Some(signal) if self.kind == BulkKind::Deletion => {
                 let ended = ended.map_err(|error| Error::reported(error.report(self.session.mode)));
                 terminate_with(signal);
                 ended
@@ -100,7 +100,7 @@ impl Ending<'_> {
             advice = self.how_to_undo(self.find_compacted().for_undo, false);
         }
         // The user must be able to interrupt the long output of `del --prev-kv`.
-        if self.kind == Kind::Deletion {
+        if self.kind == BulkKind::Deletion {
             ignore_signal(Signal::SIGINT, false);
             ignore_signal(Signal::SIGTERM, false);
         }
@@ -138,9 +138,9 @@ impl Ending<'_> {
     }
 
     fn how_far(&self) -> String {
-        let Tally { done, total } = self.tally;
+        let BulkTally { done, total } = self.tally;
         let (verb, noun) =
-            if self.kind == Kind::Deletion { ("deleted", "key") } else { ("made", "change") };
+            if self.kind == BulkKind::Deletion { ("deleted", "key") } else { ("made", "change") };
         let amount = match total {
             Some(total) if done <= total => format!("{done} of {}", count(total, noun)),
             _ => count(done, noun),
@@ -160,16 +160,16 @@ impl Ending<'_> {
         let with_larger_quota =
             format!("to finish after you raise the quota and disarm the alarm, {resume}");
         match self.kind {
-            Kind::Write | Kind::Import if is_compacted => {
+            BulkKind::Write | BulkKind::Import if is_compacted => {
                 vec![format!("revision {start} was compacted; to finish, {restart}")]
             }
-            Kind::Restore(source) if is_compacted => vec![format!(
+            BulkKind::Restore(source) if is_compacted => vec![format!(
                 "revision {source} was compacted, so only a backup has the remaining values"
             )],
-            Kind::Write | Kind::Import if is_full => {
+            BulkKind::Write | BulkKind::Import if is_full => {
                 vec![with_larger_quota, format!("to finish after a compaction, {restart}")]
             }
-            Kind::Restore(_) if is_full => vec![with_larger_quota],
+            BulkKind::Restore(_) if is_full => vec![with_larger_quota],
             _ => vec![format!("to finish, {resume}")],
         }
     }
@@ -183,7 +183,7 @@ impl Ending<'_> {
         }
         let mut advice = Vec::new();
         if let Some(before) = before(&revisions) {
-            let flag = if self.kind == Kind::Deletion { "undelete" } else { "undo" };
+            let flag = if self.kind == BulkKind::Deletion { "undelete" } else { "undo" };
             let command = self.undo.line(format!("--{flag}={revisions}"));
             let text = format!("to undo this before the next compaction, run:\n  {command}");
             advice.push(Diagnostic::lone_hint(text));
@@ -219,7 +219,7 @@ impl Ending<'_> {
             }
         }
         match (self.written.in_doubt_after, self.kind) {
-            (Some(_), Kind::Deletion) => notes.push(
+            (Some(_), BulkKind::Deletion) => notes.push(
                 "the undo covers the last request, and also what others delete before you run it"
                     .into(),
             ),
@@ -245,14 +245,14 @@ impl Ending<'_> {
     }
 
     /// Returns the revisions to undo.
-    fn revisions(&self) -> Revisions {
+    fn revisions(&self) -> RevisionSet {
         let mut ranges = Vec::from_iter(self.written.revisions.ranges());
         if let EarlierRuns::Known(earlier) = self.earlier_runs {
             ranges.extend(earlier.ranges());
         }
         // A request without a reply may still be applied. An open range is acceptable only if its
         // undo replaces no value.
-        if self.kind == Kind::Deletion
+        if self.kind == BulkKind::Deletion
             && let Some(revision) = self.written.in_doubt_after
         {
             ranges.push(revision + 1..=i64::MAX);
@@ -264,8 +264,8 @@ impl Ending<'_> {
     fn find_compacted(&self) -> Compacted {
         let for_undo = before(&self.revisions()).unwrap_or_else(|| self.start());
         let for_finish = match self.kind {
-            Kind::Restore(source) => source,
-            Kind::Deletion | Kind::Write | Kind::Import => self.start(),
+            BulkKind::Restore(source) => source,
+            BulkKind::Deletion | BulkKind::Write | BulkKind::Import => self.start(),
         };
         let client = self.session.client_with_timeout();
         let is_compacted = async |revision| {
@@ -280,7 +280,7 @@ impl Ending<'_> {
 }
 
 /// Returns the revision before the first of `revisions`.
-fn before(revisions: &Revisions) -> Option<i64> {
+fn before(revisions: &RevisionSet) -> Option<i64> {
     revisions.bounds().map(|(first, _)| first - 1)
 }
 

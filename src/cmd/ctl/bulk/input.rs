@@ -6,10 +6,10 @@ use std::io;
 use crate::base::diagnostic::Diagnostic;
 use crate::cmd::analysis::{count, escape};
 use crate::cmd::ctl::findings::Findings;
-use crate::keys::analysis::Selector;
+use crate::keys::analysis::KeySelector;
 use crate::keys::key_file::export::Extent;
 use crate::keys::key_file::seed::KeyFile;
-use crate::ops::edit::{Action, Plan};
+use crate::ops::edit::{EditAction, EditPlan};
 
 /// Returns a finding that `--force` overrides.
 pub(crate) fn needs_force(reason: impl Display) -> Diagnostic {
@@ -21,7 +21,7 @@ pub(crate) fn needs_force(reason: impl Display) -> Diagnostic {
 pub(crate) fn check_deletions(
     file: &KeyFile,
     name: &str,
-    plan: &Plan,
+    plan: &EditPlan,
     findings: &mut Findings,
 ) -> io::Result<()> {
     let extent = Extent::of_file(file);
@@ -33,7 +33,7 @@ pub(crate) fn check_deletions(
     let mut total = 0;
     for change in plan.changes()? {
         let change = change?;
-        if change.action() == Action::Delete && !covers(&change.key) {
+        if change.action() == EditAction::Delete && !covers(&change.key) {
             first.get_or_insert(change.key);
             total += 1;
         }
@@ -51,7 +51,7 @@ pub(crate) fn check_deletions(
     Ok(())
 }
 
-pub(crate) fn warn_about_unselected(keys: u64, selector: &Selector, findings: &mut Findings) {
+pub(crate) fn warn_about_unselected(keys: u64, selector: &KeySelector, findings: &mut Findings) {
     if keys > 0 {
         let keys = count(keys, "key");
         findings.warn(format!("ignored {keys} of the file outside {selector}").into());

@@ -7,14 +7,14 @@ use std::time::Duration;
 use nix::sys::signal::Signal;
 
 use crate::cmd::ctl::args::Stop;
-use crate::cmd::ctl::session::Session;
+use crate::cmd::ctl::session::CtlSession;
 use crate::cmd::{Error, Exit};
 
 /// How long a stopped command waits for a reply. The reply makes the count and the undo exact.
 const GRACE: Duration = Duration::from_secs(2);
 
-pub(crate) struct Interrupt<'a> {
-    session: &'a Session,
+pub(crate) struct BulkInterrupt<'a> {
+    session: &'a CtlSession,
     stop: RefCell<Stop>,
     /// The first signal.
     pub(super) signal: Cell<Option<Signal>>,
@@ -22,9 +22,9 @@ pub(crate) struct Interrupt<'a> {
     pub(crate) must_stop: Cell<bool>,
 }
 
-impl<'a> Interrupt<'a> {
+impl<'a> BulkInterrupt<'a> {
     /// Installs the handlers. SIGINT and SIGTERM then no longer end the process.
-    pub(crate) fn listen(session: &'a Session) -> Result<Self, Error> {
+    pub(crate) fn listen(session: &'a CtlSession) -> Result<Self, Error> {
         let stop = RefCell::new(session.block_on(async { Stop::listen() })?);
         Ok(Self { session, stop, signal: Cell::new(None), must_stop: Cell::new(false) })
     }

@@ -10,8 +10,8 @@ use crate::cmd::analysis::{count, escape};
 use crate::cmd::ctl::confirm::{PREVIEW_KEYS, preview};
 use crate::cmd::ctl::findings::Findings;
 use crate::cmd::output::write_note;
-use crate::keys::kubernetes::Root;
-use crate::ops::edit::{Action, Change, Plan, Risk};
+use crate::keys::kubernetes::KubernetesRoot;
+use crate::ops::edit::{EditAction, EditPlan, EditRisk, KeyEdit};
 
 /// The number of keys that a warning names, except in a dry run.
 const WARNED_KEYS: usize = 10;
@@ -31,15 +31,15 @@ struct Rank {
 
 /// A set of keys, of which a few are listed.
 #[derive(Default)]
-pub(crate) struct Group {
+pub(crate) struct ListedGroup {
     total: u64,
     /// In key order. The line with the highest rank is the first to give way to another.
     lines: Vec<(Rank, String)>,
     resources: BTreeMap<String, u64>,
 }
 
-impl Group {
-    fn add(&mut self, change: &Change, root: &Root, limit: usize) {
+impl ListedGroup {
+    fn add(&mut self, change: &KeyEdit, root: &KubernetesRoot, limit: usize) {
         let key = change.source.as_ref().map_or(&change.key, |source| &source.key);
         self.add_key(key, root, limit, || describe(change));
     }
@@ -48,7 +48,7 @@ impl Group {
     pub(crate) fn add_key(
         &mut self,
         key: &[u8],
-        root: &Root,
+        root: &KubernetesRoot,
         limit: usize,
         line: impl FnOnce() -> String,
     ) {
@@ -62,7 +62,7 @@ impl Group {
         self.lines.push((rank, line()));
     }
 
-    fn count_and_rank(&mut self, key: &[u8], root: &Root) -> Rank {
+    fn count_and_rank(&mut self, key: &[u8], root: &KubernetesRoot) -> Rank {
         self.total += 1;
         let Some(object) = root.parse(key) else {
             return Rank { is_event: false, position: self.total, is_more_than_data: true };
@@ -103,8 +103,8 @@ impl Group {
 
 /// Adds a finding for each risk of the changes that will be written.
 pub(super) fn add_risks(
-    plan: &Plan,
-    root: &Root,
+    plan: &EditPlan,
+    root: &KubernetesRoot,
     names_all_keys: bool,
     findings: &mut Findings,
 ) -> io::Result<()> {
@@ -112,7 +112,7 @@ pub(super) fn add_risks(
         return Ok(());
     }
     let limit = if names_all_keys { usize::MAX } else { WARNED_KEYS };
-    let mut groups = BTreeMap::<_, Group>::new();
+    let mut groups = BTreeMap::<_, ListedGroup>::new();
     // A terminating value harms only an object that it replaces.
     let mut terminates_object = false;
     for change in plan.changes()? {
@@ -121,11 +121,11 @@ pub(super) fn add_risks(
             continue;
         }
         for risk in change.risks() {
-            if risk == Risk::Terminating && change.action() == Action::Overwrite {
+            if risk == EditRisk::Terminating && change.action() == EditAction::Overwrite {
                 terminates_object = true;
             }
             let unreadable =
-                if risk == Risk::EncryptionKey { change.unreadable.clone() } else { None };
+                if risk == EditRisk::EncryptionKey { change.unreadable.clone() } else { None };
             groups.entry((risk, unreadable)).or_default().add(&change, root, limit);
         }
     }
@@ -137,12 +137,12 @@ pub(super) fn add_risks(
         let heading = format!("{}: {reason}", group.size());
         let finding = Diagnostic::new(heading + &group.list()).hints(hint);
         match risk {
-            Risk::SharedLease => write_note(finding),
-            Risk::Terminating if terminates_object => findings.risk(finding),
-            Risk::EncryptionKey if unreadable.is_some_and(|it| !it.is_unchecked) => {
+            EditRisk::SharedLease => write_note(finding),
+            EditRisk::Terminating if terminates_object => findings.risk(finding),
+            EditRisk::EncryptionKey if unreadable.is_some_and(|it| !it.is_unchecked) => {
                 findings.risk(finding);
             }
-            Risk::EncryptionKey | Risk::UncheckedVolume | Risk::UncheckedOwner => {
+            EditRisk::EncryptionKey | EditRisk::UncheckedVolume | EditRisk::UncheckedOwner => {
                 findings.ask_if(true);
                 findings.warn(finding);
             }
@@ -153,15 +153,15 @@ pub(super) fn add_risks(
 }
 
 /// Lists a few keys of each kind of change, with deletions first. Each line follows a newline.
-pub(super) fn sections(plan: &Plan, root: &Root) -> io::Result<String> {
+pub(super) fn sections(plan: &EditPlan, root: &KubernetesRoot) -> io::Result<String> {
     const UNSAFE: u8 = 1;
-    let mut groups = BTreeMap::<_, Group>::new();
+    let mut groups = BTreeMap::<_, ListedGroup>::new();
     for change in plan.changes()? {
         let change = change?;
         let section = match change.action() {
-            Action::Delete => (0, "Delete"),
-            Action::Protected => (UNSAFE, "Skip"),
-            Action::Overwrite => (2, "Overwrite"),
+            EditAction::Delete => (0, "Delete"),
+            EditAction::Protected => (UNSAFE, "Skip"),
+            EditAction::Overwrite => (2, "Overwrite"),
             _ => {
                 if !change.writes() {
                     (4, "Skip")

@@ -8,18 +8,18 @@ use serde_json::{Value, json};
 
 use super::describe::{action_labels, describe, risk_labels, totals};
 use crate::cmd::analysis::{KubernetesPrinter, SummaryFormat};
-use crate::cmd::ctl::session::Session;
+use crate::cmd::ctl::session::CtlSession;
 use crate::cmd::output::diff::color_of;
 use crate::cmd::{Error, Exit};
 use crate::keys::analysis::json::member;
-use crate::ops::edit::{Action, Change, EditError, Plan, Summary};
+use crate::ops::edit::{EditAction, EditError, EditPlan, EditSummary, KeyEdit};
 use crate::pb::errors;
 
 #[derive(Serialize)]
-pub(crate) struct Report<'a> {
+pub(crate) struct BulkReport<'a> {
     dry_run: bool,
     #[serde(flatten)]
-    summary: &'a Summary,
+    summary: &'a EditSummary,
     /// The revision at which the keys were read.
     #[serde(skip_serializing_if = "Option::is_none")]
     revision: Option<i64>,
@@ -29,10 +29,10 @@ pub(crate) struct Report<'a> {
     title: &'a str,
 }
 
-impl<'a> Report<'a> {
+impl<'a> BulkReport<'a> {
     /// With a `printer`, the report also shows the values.
     pub(super) fn dry_run(
-        plan: &'a Plan,
+        plan: &'a EditPlan,
         revision: Option<i64>,
         printer: Option<&'a KubernetesPrinter>,
     ) -> Self {
@@ -40,7 +40,11 @@ impl<'a> Report<'a> {
         Self { dry_run: true, changes: Some(Changes { plan, printer }), ..totals }
     }
 
-    pub(crate) fn finished(title: &'a str, summary: &'a Summary, revision: Option<i64>) -> Self {
+    pub(crate) fn finished(
+        title: &'a str,
+        summary: &'a EditSummary,
+        revision: Option<i64>,
+    ) -> Self {
         Self { dry_run: false, summary, revision, changes: None, title }
     }
 
@@ -76,13 +80,13 @@ impl<'a> Report<'a> {
 /// Streams the changes, which can number in the millions.
 #[derive(Clone, Copy)]
 struct Changes<'a> {
-    plan: &'a Plan,
+    plan: &'a EditPlan,
     /// Set if the values are shown.
     printer: Option<&'a KubernetesPrinter>,
 }
 
 impl Changes<'_> {
-    fn to_json(self, change: &Change) -> Value {
+    fn to_json(self, change: &KeyEdit) -> Value {
         let (field, key) = member("key", &change.key);
         let mut item = json!({"change": action_labels(change.action()).1, field: key});
         if let Some((field, key)) = change.source.as_ref().map(|it| member("source", &it.key)) {
@@ -97,7 +101,7 @@ impl Changes<'_> {
         }
         let sides = [
             ("before", &change.previous, change.revision != 0),
-            ("after", &change.value, change.action() != Action::Delete),
+            ("after", &change.value, change.action() != EditAction::Delete),
         ];
         for (name, value, exists) in sides {
             item[name] = if !exists {
@@ -113,8 +117,11 @@ impl Changes<'_> {
 }
 
 /// A key that exists is included, because its difference decides whether to pass `--overwrite`.
-fn shows_values(change: &Change) -> bool {
-    matches!(change.action(), Action::Create | Action::Overwrite | Action::Delete | Action::Exists)
+fn shows_values(change: &KeyEdit) -> bool {
+    matches!(
+        change.action(),
+        EditAction::Create | EditAction::Overwrite | EditAction::Delete | EditAction::Exists
+    )
 }
 
 impl Serialize for Changes<'_> {
@@ -138,7 +145,7 @@ pub(crate) fn name_permission(failure: Error, needed: &str) -> Error {
         .hint("a key with a lease also needs write permission for the other keys of that lease")
 }
 
-pub(crate) fn explain(error: EditError, session: &Session) -> Error {
+pub(crate) fn explain(error: EditError, session: &CtlSession) -> Error {
     let (exit, hint) = match error {
         EditError::Rpc(error) => return session.explain_request(error),
         EditError::Source(error) => return session.explain(error),

@@ -2,14 +2,14 @@
 
 use super::is_compacted;
 use crate::cmd::ctl::long_replay::FOR_HISTORY;
-use crate::cmd::ctl::session::Session;
-use crate::keys::analysis::Selector;
+use crate::cmd::ctl::session::CtlSession;
+use crate::keys::analysis::KeySelector;
 use crate::ops::analysis::deleted_between;
-use crate::ops::edit::{Cutoff, Goal, Revisions, Traces};
+use crate::ops::edit::{Cutoff, Goal, RevisionSet, Traces};
 
 pub(crate) enum EarlierRuns {
     /// Their transactions. There are none without `--keep-after`.
-    Known(Revisions),
+    Known(RevisionSet),
     /// The history since the revision of `--keep-after` was compacted.
     Compacted,
     /// That history cannot be read.
@@ -18,14 +18,14 @@ pub(crate) enum EarlierRuns {
 
 impl Default for EarlierRuns {
     fn default() -> Self {
-        Self::Known(Revisions::default())
+        Self::Known(RevisionSet::default())
     }
 }
 
 impl EarlierRuns {
     /// A failed read only shortens the undo, so it does not keep the command from finishing.
     pub(super) fn find(
-        session: &Session,
+        session: &CtlSession,
         cutoff: &Cutoff,
         traces: &Traces,
         goal: Goal<'_>,
@@ -40,8 +40,8 @@ impl EarlierRuns {
 
     /// Like `find`, for a `del` that was resumed after `revision`, and read its keys at `current`.
     pub(crate) fn of_deletion(
-        session: &Session,
-        selector: &Selector,
+        session: &CtlSession,
+        selector: &KeySelector,
         [revision, current]: [i64; 2],
         deletes: &dyn Fn(&[u8]) -> bool,
     ) -> Self {

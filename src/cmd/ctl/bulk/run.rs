@@ -5,22 +5,25 @@ use std::io::{self, IsTerminal, Write};
 
 use super::describe::totals;
 use super::overview::{add_risks, sections};
-use super::report::{Report, explain};
+use super::report::{BulkReport, explain};
 use super::skipped::{Hints, list_skipped, report_skipped};
-use super::{BulkArgs, EarlierRuns, Ending, Interrupt, Kind, Tally, UndoCommand, add_volumes};
+use super::{
+    BulkArgs, BulkInterrupt, BulkKind, BulkTally, EarlierRuns, Ending, UndoCommand, add_volumes,
+};
 use crate::base::diagnostic::Diagnostic;
 use crate::client::Client;
 use crate::cmd::analysis::{KubernetesPrinter, SummaryFormat, count, escape};
 use crate::cmd::ctl::confirm::{can_ask, cluster_name};
 use crate::cmd::ctl::findings::{Approved, Consent, Findings};
-use crate::cmd::ctl::session::Session;
-use crate::cmd::output::{Format, write_note};
+use crate::cmd::ctl::session::CtlSession;
+use crate::cmd::output::{OutputFormat, write_note};
 use crate::cmd::{Error, Exit, Progress};
-use crate::keys::analysis::Selector;
+use crate::keys::analysis::KeySelector;
 use crate::keys::key_file::seed::KeyFile;
-use crate::keys::kubernetes::Root;
+use crate::keys::kubernetes::KubernetesRoot;
 use crate::ops::edit::{
-    Action, Applier, Change, Cutoff, EditError, Goal, Plan, Review, ReviewOptions, Summary, Writer,
+    Cutoff, EditAction, EditError, EditPlan, EditSummary, EditWriter, Goal, KeyEdit, PlanApplier,
+    Review, ReviewOptions,
 };
 use crate::pb::errors;
 
@@ -36,12 +39,12 @@ pub(crate) enum Ask {
 }
 
 /// One run of a bulk command.
-pub(crate) struct Bulk<'a> {
+pub(crate) struct BulkRun<'a> {
     args: &'a BulkArgs,
-    session: &'a Session,
+    session: &'a CtlSession,
     pub(crate) client: Client,
     pub(crate) format: SummaryFormat,
-    root: &'a Root,
+    root: &'a KubernetesRoot,
     printer: KubernetesPrinter,
     cutoff: Option<Cutoff>,
     /// The command reads its input from stdin, so an answer must come from the terminal itself.
@@ -49,22 +52,22 @@ pub(crate) struct Bulk<'a> {
     /// The plan undoes certain revisions, so a second run would skip the same keys.
     pub(crate) undoes_revisions: bool,
     pub(crate) force: bool,
-    pub(crate) kind: Kind,
+    pub(crate) kind: BulkKind,
     undo: UndoCommand,
     /// The file whose leases an import grants.
     pub(crate) leases: Option<&'a KeyFile>,
 }
 
-impl<'a> Bulk<'a> {
+impl<'a> BulkRun<'a> {
     /// `selector` has the keys that may be written. `current` is the revision of the plan.
     pub(crate) fn new(
         args: &'a BulkArgs,
-        session: &'a Session,
-        selector: &'a Selector,
+        session: &'a CtlSession,
+        selector: &'a KeySelector,
         current: i64,
         undo: UndoCommand,
     ) -> Result<Self, Error> {
-        let printer = args.kubernetes.printer(Format::Yaml);
+        let printer = args.kubernetes.printer(OutputFormat::Yaml);
         let printer = printer.map_err(Error::usage)?;
         let format = SummaryFormat::of(session.output.format);
         let is_on_screen = format == SummaryFormat::Text && io::stdout().is_terminal();
@@ -79,7 +82,7 @@ impl<'a> Bulk<'a> {
             reads_stdin: false,
             undoes_revisions: false,
             force: false,
-            kind: Kind::Write,
+            kind: BulkKind::Write,
             undo: undo.with_safety_flags(args),
             leases: None,
         })
@@ -104,7 +107,7 @@ impl<'a> Bulk<'a> {
     pub(crate) fn decide(
         &self,
         action: &str,
-        plan: &Plan,
+        plan: &EditPlan,
         ask: Ask,
         mut findings: Findings,
     ) -> Result<Approved, Error> {
@@ -120,7 +123,7 @@ impl<'a> Bulk<'a> {
             yes: self.args.yes,
             writes: !self.args.dry_run && plan.summary.written() > 0,
             can_ask: can_ask(self.reads_stdin),
-            refusal: if self.kind == Kind::Import { Exit::InvalidInput } else { Exit::Error },
+            refusal: if self.kind == BulkKind::Import { Exit::InvalidInput } else { Exit::Error },
             declined: "nothing was changed",
         };
         findings.decide(consent, || {
@@ -131,7 +134,11 @@ impl<'a> Bulk<'a> {
         })
     }
 
-    pub(crate) fn add_findings(&self, plan: &Plan, findings: &mut Findings) -> Result<(), Error> {
+    pub(crate) fn add_findings(
+        &self,
+        plan: &EditPlan,
+        findings: &mut Findings,
+    ) -> Result<(), Error> {
         let added = add_risks(plan, self.root, self.args.dry_run, findings);
         added.map_err(|error| self.explain(error.into()))?;
         add_volumes(&plan.volumes, findings);
@@ -139,15 +146,19 @@ impl<'a> Bulk<'a> {
     }
 
     /// Returns the report of a dry run.
-    pub(crate) fn dry_run<'p>(&'p self, plan: &'p Plan, revision: Option<i64>) -> Report<'p> {
-        Report::dry_run(plan, revision, self.args.values.then_some(&self.printer))
+    pub(crate) fn dry_run<'p>(
+        &'p self,
+        plan: &'p EditPlan,
+        revision: Option<i64>,
+    ) -> BulkReport<'p> {
+        BulkReport::dry_run(plan, revision, self.args.values.then_some(&self.printer))
     }
 
     /// Applies or lists a plan that was made at `revision`. `title` starts the summary line.
     pub(crate) fn run(
         &self,
         title: &str,
-        plan: &Plan,
+        plan: &EditPlan,
         goal: Goal<'_>,
         revision: i64,
         _: Approved,
@@ -168,50 +179,50 @@ impl<'a> Bulk<'a> {
             }
         };
         let earlier_runs = self.earlier_runs(plan, goal);
-        let interrupt = Interrupt::listen(self.session)?;
+        let interrupt = BulkInterrupt::listen(self.session)?;
         let mut writer = self.writer(&interrupt).on_split(&on_split);
-        let mut summary = Summary::default();
+        let mut summary = EditSummary::default();
         let result = self.apply(&interrupt, &mut writer, plan, &mut summary, None);
-        let tally = Tally { done: summary.written(), total: Some(plan.summary.written()) };
+        let tally = BulkTally { done: summary.written(), total: Some(plan.summary.written()) };
         self.ending(&interrupt, &writer, &earlier_runs, Some(revision), tally)
             .report(result, || {
-                Ok(Report::finished(title, &summary, Some(revision)).write(self.format, out)?)
+                Ok(BulkReport::finished(title, &summary, Some(revision)).write(self.format, out)?)
             })?;
         self.report_skipped(&summary)
     }
 
-    pub(crate) fn earlier_runs(&self, plan: &Plan, goal: Goal<'_>) -> EarlierRuns {
+    pub(crate) fn earlier_runs(&self, plan: &EditPlan, goal: Goal<'_>) -> EarlierRuns {
         let find = |cutoff| EarlierRuns::find(self.session, cutoff, &plan.traces, goal);
         self.cutoff.as_ref().map(find).unwrap_or_default()
     }
 
-    pub(crate) fn writer<'w>(&'w self, interrupt: &'w Interrupt<'_>) -> Writer<'w> {
-        Writer::new(&self.client).until(&interrupt.must_stop)
+    pub(crate) fn writer<'w>(&'w self, interrupt: &'w BulkInterrupt<'_>) -> EditWriter<'w> {
+        EditWriter::new(&self.client).until(&interrupt.must_stop)
     }
 
-    /// Calls [`Applier::apply`] with a progress bar, until a signal arrives.
+    /// Calls [`PlanApplier::apply`] with a progress bar, until a signal arrives.
     pub(crate) fn apply(
         &self,
-        interrupt: &Interrupt<'_>,
-        writer: &mut Writer<'_>,
-        plan: &Plan,
-        summary: &mut Summary,
-        rejected: Option<&mut Plan>,
+        interrupt: &BulkInterrupt<'_>,
+        writer: &mut EditWriter<'_>,
+        plan: &EditPlan,
+        summary: &mut EditSummary,
+        rejected: Option<&mut EditPlan>,
     ) -> Result<(), Error> {
         let progress = Progress::start(self.session.mode, "writing");
         let progress = &|done, total| progress.update(done, total);
-        let applier = Applier { leases: self.leases, progress };
+        let applier = PlanApplier { leases: self.leases, progress };
         let applied = interrupt.run(applier.apply(writer, plan, summary, rejected))?;
         applied.map_err(|error| self.explain(error))
     }
 
     pub(crate) fn ending<'e>(
         &'e self,
-        interrupt: &'e Interrupt<'e>,
-        writer: &'e Writer<'_>,
+        interrupt: &'e BulkInterrupt<'e>,
+        writer: &'e EditWriter<'_>,
         earlier_runs: &'e EarlierRuns,
         read_at: Option<i64>,
-        tally: Tally,
+        tally: BulkTally,
     ) -> Ending<'e> {
         Ending {
             session: self.session,
@@ -227,16 +238,16 @@ impl<'a> Bulk<'a> {
     }
 
     /// Lists the skipped keys. Fails if one of them needs the user's attention.
-    pub(crate) fn report_skipped(&self, summary: &Summary) -> Result<(), Error> {
+    pub(crate) fn report_skipped(&self, summary: &EditSummary) -> Result<(), Error> {
         self.report_leased(summary);
         report_skipped(summary, &self.hints())
     }
 
     /// Lists the leased keys that stay although the user has not asked for that.
-    fn report_leased(&self, summary: &Summary) {
+    fn report_leased(&self, summary: &EditSummary) {
         if summary.leased > 0 && !self.args.skip_leased {
-            let name = |change: &Change| escape(&change.key);
-            let keys = list_skipped(summary, &[Action::Leased], summary.leased, name);
+            let name = |change: &KeyEdit| escape(&change.key);
+            let keys = list_skipped(summary, &[EditAction::Leased], summary.leased, name);
             let total = count(summary.leased, "key");
             let text =
                 format!("kept {total} with a live lease, which a client may depend on:{keys}");

@@ -6,7 +6,7 @@ use crate::cmd::analysis::count;
 use crate::cmd::ctl::confirm::preview;
 use crate::cmd::output::warn;
 use crate::cmd::{Error, Exit};
-use crate::ops::edit::{Action, Change, Risk, Summary};
+use crate::ops::edit::{EditAction, EditRisk, EditSummary, KeyEdit};
 
 const CREATE_ABSENT: &str = "to create the absent keys, run the command again without --keep-after";
 
@@ -22,29 +22,29 @@ pub(super) struct Hints {
 
 /// Lists the first skipped keys with one of `actions`. `total` is the number of all such keys.
 pub(crate) fn list_skipped(
-    summary: &Summary,
-    actions: &[Action],
+    summary: &EditSummary,
+    actions: &[EditAction],
     total: u64,
-    line: fn(&Change) -> String,
+    line: fn(&KeyEdit) -> String,
 ) -> String {
     let skipped = summary.first_skipped.iter().filter(|it| actions.contains(&it.action()));
     preview(skipped.map(line), total)
 }
 
 /// Describes the keys that were skipped as unsafe, if there are any.
-pub(crate) fn list_protected(summary: &Summary) -> Option<Diagnostic> {
+pub(crate) fn list_protected(summary: &EditSummary) -> Option<Diagnostic> {
     let total @ 1.. = summary.protected else { return None };
-    let keys = list_skipped(summary, &[Action::Protected], total, describe);
-    let risks: Vec<_> = summary.first_skipped.iter().flat_map(Change::risks).collect();
-    let has_encrypted = risks.contains(&Risk::Undecodable);
-    let has_objects = risks.iter().any(|risk| risk.is_blocking() && *risk != Risk::Lock);
+    let keys = list_skipped(summary, &[EditAction::Protected], total, describe);
+    let risks: Vec<_> = summary.first_skipped.iter().flat_map(KeyEdit::risks).collect();
+    let has_encrypted = risks.contains(&EditRisk::Undecodable);
+    let has_objects = risks.iter().any(|risk| risk.is_blocking() && *risk != EditRisk::Lock);
     Some(
         Diagnostic::new(format_args!("skipped {} as unsafe:{keys}", count(total, "key")))
             .hints(
                 has_encrypted
                     .then_some("--encryption-config lets the check read encrypted objects"),
             )
-            .hints(risks.contains(&Risk::TerminatingClaim).then_some(
+            .hints(risks.contains(&EditRisk::TerminatingClaim).then_some(
                 "once the claim is restored without its deletionTimestamp, run the command again",
             ))
             .hints(has_objects.then_some("change or delete the unsafe objects with kubectl"))
@@ -54,14 +54,14 @@ pub(crate) fn list_protected(summary: &Summary) -> Option<Diagnostic> {
     )
 }
 
-pub(super) fn report_skipped(summary: &Summary, hints: &Hints) -> Result<(), Error> {
+pub(super) fn report_skipped(summary: &EditSummary, hints: &Hints) -> Result<(), Error> {
     let reasons = [
-        (Action::Exists, "pass --overwrite to replace existing keys"),
-        (Action::Modified, hints.modified),
-        (Action::MaybeDeleted, CREATE_ABSENT),
-        (Action::LastCopy, LAST_COPY),
-        (Action::Expired, hints.expired),
-        (Action::TooLarge, "raise --max-request-bytes on the server and on ekctl"),
+        (EditAction::Exists, "pass --overwrite to replace existing keys"),
+        (EditAction::Modified, hints.modified),
+        (EditAction::MaybeDeleted, CREATE_ABSENT),
+        (EditAction::LastCopy, LAST_COPY),
+        (EditAction::Expired, hints.expired),
+        (EditAction::TooLarge, "raise --max-request-bytes on the server and on ekctl"),
     ];
     let mut messages = Vec::from_iter(list_protected(summary));
     if let total @ 1.. = summary.conflicts + summary.expired + summary.too_large {

@@ -10,10 +10,10 @@ use bytes::Bytes;
 use super::BulkArgs;
 use super::args::first_key;
 use crate::base::text::shell::{quote, quote_path};
-use crate::cmd::ctl::session::Context;
+use crate::cmd::ctl::session::CtlContext;
 use crate::cmd::printable;
 use crate::cmd::selection::ObjectArgs;
-use crate::keys::analysis::{Glob, Scope, Selector};
+use crate::keys::analysis::{Glob, KeyScope, KeySelector};
 use crate::ops::edit::common_prefix;
 
 pub(crate) struct UndoCommand {
@@ -28,7 +28,7 @@ pub(crate) struct UndoCommand {
 
 impl UndoCommand {
     /// `selector` has every key that the change may write, and `objects` has its Kubernetes flags.
-    pub(crate) fn new(selector: &Selector, objects: &ObjectArgs, context: &Context) -> Self {
+    pub(crate) fn new(selector: &KeySelector, objects: &ObjectArgs, context: &CtlContext) -> Self {
         let mut selection = selection_flags(selector);
         // A selector without an object filter only needs the root.
         let is_needed =
@@ -62,7 +62,7 @@ impl UndoCommand {
 
 /// Returns flags that select at least the keys of `selector`, apart from its object filter. What
 /// cannot be typed is widened.
-fn selection_flags(selector: &Selector) -> Vec<String> {
+fn selection_flags(selector: &KeySelector) -> Vec<String> {
     let base = selector.without_patterns();
     let pattern_flag = |name, pattern: &Glob| typable_flag(name, pattern.typed());
     let globs = selector.patterns().globs.iter().map(|glob| pattern_flag("glob", glob));
@@ -80,11 +80,11 @@ fn selection_flags(selector: &Selector) -> Vec<String> {
     flags
 }
 
-fn scope_flag(scope: &Scope) -> String {
+fn scope_flag(scope: &KeyScope) -> String {
     match scope {
-        Scope::Key(key) => key_flag(key),
-        Scope::Prefix(prefix) => prefix_flag(prefix),
-        Scope::Range(start, end) => {
+        KeyScope::Key(key) => key_flag(key),
+        KeyScope::Prefix(prefix) => prefix_flag(prefix),
+        KeyScope::Range(start, end) => {
             prefix_flag(common_prefix(start, end.as_deref().unwrap_or_default()))
         }
     }

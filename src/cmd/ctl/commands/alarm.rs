@@ -3,7 +3,7 @@
 use std::ffi::OsString;
 
 use crate::client::Client;
-use crate::cmd::ctl::session::{Context, Rpc, Session};
+use crate::cmd::ctl::session::{CtlContext, CtlSession, RpcName};
 use crate::cmd::{Error, formats};
 use crate::pb::etcdserverpb::alarm_request::AlarmAction;
 use crate::pb::etcdserverpb::{AlarmRequest, AlarmResponse, AlarmType};
@@ -38,7 +38,7 @@ pub(crate) fn every() -> AlarmRequest {
     AlarmRequest { action: AlarmAction::Get as i32, member_id: 0, alarm: AlarmType::None as i32 }
 }
 
-pub(crate) fn run(args: &Alarm, context: &mut Context) -> Result<(), Error> {
+pub(crate) fn run(args: &Alarm, context: &mut CtlContext) -> Result<(), Error> {
     let (name, disarm, args) = match &args.command {
         AlarmCommand::Disarm(args) => ("disarm", true, args),
         AlarmCommand::List(args) => ("list", false, args),
@@ -49,7 +49,7 @@ pub(crate) fn run(args: &Alarm, context: &mut Context) -> Result<(), Error> {
     let session = context.connect()?;
     let client = session.client_with_deadline(context.deadline());
     let response = session.block_on(async {
-        let list = session.run_logged_async(Rpc::ALARM, client.alarm(every())).await?;
+        let list = session.run_logged_async(RpcName::ALARM, client.alarm(every())).await?;
         if disarm { clear(&session, &client, list).await } else { Ok(list) }
     })?;
     context.show(&session.output, &response)
@@ -57,7 +57,7 @@ pub(crate) fn run(args: &Alarm, context: &mut Context) -> Result<(), Error> {
 
 /// Clears the alarms one at a time and returns them. As in clientv3, the response has no header.
 async fn clear(
-    session: &Session,
+    session: &CtlSession,
     client: &Client,
     list: AlarmResponse,
 ) -> Result<AlarmResponse, Error> {
@@ -68,7 +68,7 @@ async fn clear(
             member_id: alarm.member_id,
             alarm: alarm.alarm,
         };
-        let response = session.run_logged_async(Rpc::ALARM, client.alarm(request)).await?;
+        let response = session.run_logged_async(RpcName::ALARM, client.alarm(request)).await?;
         cleared.alarms.extend(response.alarms);
     }
     Ok(cleared)

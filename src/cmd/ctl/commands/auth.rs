@@ -10,8 +10,8 @@ use std::io::Write;
 use std::time::Instant;
 
 use crate::client;
-use crate::cmd::ctl::session::{Context, Rpc, Session};
-use crate::cmd::output::Format;
+use crate::cmd::ctl::session::{CtlContext, CtlSession, RpcName};
+use crate::cmd::output::OutputFormat;
 use crate::cmd::parser::NATIVE_ONLY;
 use crate::cmd::{Error, formats};
 use crate::keys::key_file::seed::Accounts;
@@ -88,7 +88,7 @@ pub(crate) struct EnableArgs {
     rest: AuthArgs,
 }
 
-pub(crate) fn run(command: &AuthCommand, context: &mut Context) -> Result<(), Error> {
+pub(crate) fn run(command: &AuthCommand, context: &mut CtlContext) -> Result<(), Error> {
     match command {
         AuthCommand::Status(args) => status(args, context),
         AuthCommand::Enable(args) => enable(args, context),
@@ -106,17 +106,17 @@ fn no_args(args: &AuthArgs, name: &str) -> Result<(), Error> {
     Err(Error::usage(format!("auth {name} command does not accept any arguments")))
 }
 
-fn status(args: &AuthArgs, context: &mut Context) -> Result<(), Error> {
+fn status(args: &AuthArgs, context: &mut CtlContext) -> Result<(), Error> {
     no_args(args, "status")?;
     let session = context.connect()?;
     let client = session.client_with_deadline(context.deadline());
-    let answer = session.run_logged(Rpc::AUTH_STATUS, client.auth_status())?;
+    let answer = session.run_logged(RpcName::AUTH_STATUS, client.auth_status())?;
     context.show(&session.output, &answer)
 }
 
 /// Enables authentication. Like etcdctl, it creates and grants the `root` role if the user `root`
 /// lacks it, and then retries.
-fn enable(args: &EnableArgs, context: &mut Context) -> Result<(), Error> {
+fn enable(args: &EnableArgs, context: &mut CtlContext) -> Result<(), Error> {
     no_args(&args.rest, "enable")?;
     let session = context.connect()?;
     let started = Instant::now();
@@ -131,15 +131,17 @@ fn enable(args: &EnableArgs, context: &mut Context) -> Result<(), Error> {
             let enabled = client.auth_enable().await;
             let Err(error) = enabled else { return Ok(()) };
             let error = session.explained(error).await;
-            let failure = session.failed(Rpc::AUTH_ENABLE, &error);
+            let failure = session.failed(RpcName::AUTH_ENABLE, &error);
             if !lacks_root_role(&error) {
                 return Err(failure);
             }
             let role = AuthRoleAddRequest { name: "root".to_owned() };
-            session.run_logged_async(Rpc::ROLE_ADD, client.role_add(role)).await?;
+            session.run_logged_async(RpcName::ROLE_ADD, client.role_add(role)).await?;
             let grant =
                 AuthUserGrantRoleRequest { user: "root".to_owned(), role: "root".to_owned() };
-            session.run_logged_async(Rpc::USER_GRANT_ROLE, client.user_grant_role(grant)).await?;
+            session
+                .run_logged_async(RpcName::USER_GRANT_ROLE, client.user_grant_role(grant))
+                .await?;
         }
     })?;
     if let Some(login) = login {
@@ -152,24 +154,26 @@ fn lacks_root_role(error: &client::Error) -> bool {
     error.is(errors::ROOT_ROLE_MISSING)
 }
 
-fn disable(args: &AuthArgs, context: &mut Context) -> Result<(), Error> {
+fn disable(args: &AuthArgs, context: &mut CtlContext) -> Result<(), Error> {
     no_args(args, "disable")?;
     let session = context.connect()?;
     let client = session.client_with_deadline(context.deadline());
-    session.run_logged(Rpc::AUTH_DISABLE, client.auth_disable())?;
+    session.run_logged(RpcName::AUTH_DISABLE, client.auth_disable())?;
     Ok(context.out.write_all(b"Authentication Disabled\n")?)
 }
 
-fn export(args: &AuthArgs, context: &mut Context) -> Result<(), Error> {
+fn export(args: &AuthArgs, context: &mut CtlContext) -> Result<(), Error> {
     no_args(args, "export")?;
     let session = context.connect()?;
     match session.output.format {
-        Format::Json | Format::Ndjson => Ok(read_cluster(&session)?.write_json(&mut context.out)?),
+        OutputFormat::Json | OutputFormat::Ndjson => {
+            Ok(read_cluster(&session)?.write_json(&mut context.out)?)
+        }
         _ => Ok(read_cluster(&session)?.write_seed(&mut context.out)?),
     }
 }
 
-fn read_cluster(session: &Session) -> Result<Accounts, Error> {
+fn read_cluster(session: &CtlSession) -> Result<Accounts, Error> {
     let client = session.client_with_timeout();
     session.run(read_accounts(&client)).map_err(|error| {
         if error.is(errors::PERMISSION_DENIED) {

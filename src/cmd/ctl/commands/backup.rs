@@ -9,11 +9,13 @@ use std::time::Duration;
 use futures_util::future::try_join_all;
 use tokio::signal::unix::{SignalKind, signal};
 
-use crate::backup::record::{FILE_SIZE, Observer, OnHistoryChange, Recorded, Recorder, Settings};
-use crate::backup::{self, Keyring};
+use crate::backup::record::{
+    BackupRecorder, FILE_SIZE, OnHistoryChange, Recorded, RecorderObserver, RecorderSettings,
+};
+use crate::backup::{self, BackupKeyring};
 use crate::client::Client;
 use crate::cmd::analysis::{SummaryFormat, reject_age_name};
-use crate::cmd::ctl::session::Context;
+use crate::cmd::ctl::session::CtlContext;
 use crate::cmd::input::{IdentityArgs, environment, identities, parse_size};
 use crate::cmd::output::{escape_controls, warn, write_stderr};
 use crate::cmd::parser::NATIVE_ONLY;
@@ -118,7 +120,7 @@ fn parse_interval(text: &str) -> Result<Duration, &'static str> {
     interval.ok_or("expected a duration of at least 10ms, such as 5s or 6h")
 }
 
-pub(in crate::cmd::ctl) fn run(args: &BackupArgs, context: &mut Context) -> Result<(), Error> {
+pub(in crate::cmd::ctl) fn run(args: &BackupArgs, context: &mut CtlContext) -> Result<(), Error> {
     let Command::Run(args) = &args.command;
     let location = match &args.args[..] {
         [location] if !location.is_empty() && location != "-" => Path::new(location),
@@ -130,7 +132,7 @@ pub(in crate::cmd::ctl) fn run(args: &BackupArgs, context: &mut Context) -> Resu
     let keyring = keyring(args, location)?;
     let session = context.connect()?;
     let format = SummaryFormat::of(session.output.format);
-    let settings = Settings {
+    let settings = RecorderSettings {
         interval: args.interval,
         hash_interval: args.hash_interval.unwrap_or(DEFAULT_HASH_INTERVAL),
         hashes_any_size: args.hash_interval.is_some(),
@@ -151,7 +153,7 @@ pub(in crate::cmd::ctl) fn run(args: &BackupArgs, context: &mut Context) -> Resu
         temporary: std::env::temp_dir(),
     };
     let recorder =
-        Recorder::new(location, &environment(), keyring, settings, Box::<Log>::default())?;
+        BackupRecorder::new(location, &environment(), keyring, settings, Box::<Log>::default())?;
     // A service retries without a limit.
     if args.once {
         session.block_on(session.wait_until_ready())?;
@@ -166,7 +168,10 @@ pub(in crate::cmd::ctl) fn run(args: &BackupArgs, context: &mut Context) -> Resu
     }
 }
 
-fn keyring(RunArgs { encrypt_to, keys, .. }: &RunArgs, location: &Path) -> Result<Keyring, Error> {
+fn keyring(
+    RunArgs { encrypt_to, keys, .. }: &RunArgs,
+    location: &Path,
+) -> Result<BackupKeyring, Error> {
     let identities = identities(&keys.identity);
     if encrypt_to.is_empty() {
         let hint = "add --encrypt-to with the public key, which `age-keygen -y FILE` prints";
@@ -182,12 +187,12 @@ fn keyring(RunArgs { encrypt_to, keys, .. }: &RunArgs, location: &Path) -> Resul
         }
     }
     let recipients = Recipients::parse(encrypt_to).map_err(Error::usage)?;
-    Ok(Keyring::for_writing(identities, recipients)?)
+    Ok(BackupKeyring::for_writing(identities, recipients)?)
 }
 
 /// Runs the recorder with its signals and its monitoring.
 async fn record(
-    recorder: &Rc<Recorder>,
+    recorder: &Rc<BackupRecorder>,
     client: &Client,
     args: &RunArgs,
 ) -> Result<Option<Recorded>, Error> {
@@ -224,7 +229,7 @@ async fn record(
 #[derive(Default)]
 struct Log(Mutex<Option<Progress>>);
 
-impl Observer for Log {
+impl RecorderObserver for Log {
     fn note(&self, message: &str) {
         self.0.lock().unwrap_or_else(PoisonError::into_inner).take();
         let now = humantime::format_rfc3339_seconds(std::time::SystemTime::now());

@@ -10,8 +10,8 @@ mod stm;
 mod txn;
 mod watch;
 
-use crate::cmd::ctl::load::{Samples, Turns, drive, locally};
-use crate::cmd::ctl::session::Context;
+use crate::cmd::ctl::load::{RequestSchedule, Samples, drive, locally};
+use crate::cmd::ctl::session::CtlContext;
 use crate::cmd::{Error, formats};
 use harness::{Harness, run_single};
 
@@ -78,7 +78,7 @@ pub(crate) struct Shared {
     pub precise: bool,
 }
 
-pub(crate) fn run(command: &BenchCommand, context: &mut Context) -> Result<(), Error> {
+pub(crate) fn run(command: &BenchCommand, context: &mut CtlContext) -> Result<(), Error> {
     match command {
         BenchCommand::Put(args) => put::run(args, context),
         BenchCommand::Range(args) => range::run(args, context),

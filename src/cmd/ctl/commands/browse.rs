@@ -1,7 +1,7 @@
 //! `browse`: shows a cluster in the terminal browser.
 
 use crate::cmd::analysis::BrowseFlags;
-use crate::cmd::ctl::session::Context;
+use crate::cmd::ctl::session::CtlContext;
 use crate::cmd::{Error, formats};
 
 #[derive(Debug, clap::Args)]
@@ -17,12 +17,12 @@ pub(crate) struct BrowseArgs {
 }
 
 #[cfg(not(feature = "browse"))]
-pub(in crate::cmd::ctl) fn run(_: &BrowseArgs, _: &mut Context) -> Result<(), Error> {
+pub(in crate::cmd::ctl) fn run(_: &BrowseArgs, _: &mut CtlContext) -> Result<(), Error> {
     Err(BrowseFlags::unavailable())
 }
 
 #[cfg(feature = "browse")]
-pub(in crate::cmd::ctl) fn run(args: &BrowseArgs, context: &mut Context) -> Result<(), Error> {
+pub(in crate::cmd::ctl) fn run(args: &BrowseArgs, context: &mut CtlContext) -> Result<(), Error> {
     use crate::client::Code;
     use crate::cmd::Exit;
     use crate::cmd::analysis::count;

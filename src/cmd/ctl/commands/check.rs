@@ -12,7 +12,7 @@ use std::time::Duration;
 use crate::base::go::flags::quoted;
 use crate::client::Client;
 use crate::cmd::ctl::load::{Samples, raise_open_file_limit};
-use crate::cmd::ctl::session::{Context, Rpc, Session};
+use crate::cmd::ctl::session::{CtlContext, CtlSession, RpcName};
 use crate::cmd::output::permission::prefix_end;
 use crate::cmd::{Error, formats};
 use crate::pb::etcdserverpb::{CompactionRequest, DeleteRangeRequest, RangeRequest};
@@ -83,7 +83,7 @@ pub(crate) struct DatascaleArgs {
 /// etcdctl's time limit for the cleanup.
 const CLEANUP_TIMEOUT: Duration = Duration::from_secs(30);
 
-pub(crate) fn run(command: &CheckCommand, context: &mut Context) -> Result<(), Error> {
+pub(crate) fn run(command: &CheckCommand, context: &mut CtlContext) -> Result<(), Error> {
     match command {
         CheckCommand::Perf(args) => perf::run(args, context),
         CheckCommand::Datascale(args) => datascale::run(args, context),
@@ -103,7 +103,7 @@ fn model(name: &str) -> Result<usize, Error> {
 }
 
 /// Creates `count` clients. As in etcdctl, each has its own connection.
-fn clients(count: usize, context: &mut Context) -> Result<(Session, Vec<Client>), Error> {
+fn clients(count: usize, context: &mut CtlContext) -> Result<(CtlSession, Vec<Client>), Error> {
     let setup = context.configure()?;
     let session = setup.connect(&setup.globals.endpoints)?;
     // A check would otherwise count rejected writes for a minute before it reports them.
@@ -125,7 +125,7 @@ fn random_key(prefix: &[u8], size: usize) -> bytes::Bytes {
 }
 
 /// Returns whether the prefix has keys. The cleanup would delete them, so the check must not run.
-fn is_used(prefix: &[u8], session: &Session) -> Result<bool, Error> {
+fn is_used(prefix: &[u8], session: &CtlSession) -> Result<bool, Error> {
     let request = RangeRequest {
         key: key_of(prefix),
         range_end: prefix_end(prefix).into(),
@@ -133,7 +133,7 @@ fn is_used(prefix: &[u8], session: &Session) -> Result<bool, Error> {
         ..Default::default()
     };
     let client = session.client_with_timeout();
-    let found = session.run_logged(Rpc::RANGE, client.range(request))?;
+    let found = session.run_logged(RpcName::RANGE, client.range(request))?;
     Ok(!found.kvs.is_empty())
 }
 
@@ -148,23 +148,23 @@ fn delete_all(prefix: &[u8]) -> DeleteRangeRequest {
     DeleteRangeRequest { key, range_end, prev_kv: false }
 }
 
-fn compact(revision: i64, session: &Session, context: &mut Context) -> Result<(), Error> {
+fn compact(revision: i64, session: &CtlSession, context: &mut CtlContext) -> Result<(), Error> {
     writeln!(context.out, "Compacting with revision {revision}")?;
     context.out.flush()?;
     let client = session.client.within(CLEANUP_TIMEOUT);
     let request = CompactionRequest { revision, physical: true };
-    session.run_logged(Rpc::COMPACT, client.compact(request))?;
+    session.run_logged(RpcName::COMPACT, client.compact(request))?;
     writeln!(context.out, "Compacted with revision {revision}")?;
     Ok(())
 }
 
-fn defragment(session: &Session, context: &mut Context) -> Result<(), Error> {
+fn defragment(session: &CtlSession, context: &mut CtlContext) -> Result<(), Error> {
     for endpoint in session.client.endpoints() {
         let name = quoted(endpoint.as_bytes());
         writeln!(context.out, "Defragmenting {name}")?;
         context.out.flush()?;
         let client = session.client.at(&endpoint).within(CLEANUP_TIMEOUT);
-        session.run_logged(Rpc::DEFRAGMENT, client.defragment())?;
+        session.run_logged(RpcName::DEFRAGMENT, client.defragment())?;
         writeln!(context.out, "Defragmented {name}")?;
     }
     Ok(())

@@ -6,7 +6,7 @@ use std::os::unix::ffi::OsStrExt;
 
 use crate::base::go;
 use crate::client::choice::revision_read;
-use crate::cmd::ctl::session::{Context, Rpc, Session};
+use crate::cmd::ctl::session::{CtlContext, CtlSession, RpcName};
 use crate::cmd::parser::NATIVE_ONLY;
 use crate::cmd::{Error, formats};
 use crate::pb::errors;
@@ -36,7 +36,7 @@ pub(crate) struct CompactionArgs {
     pub args: Vec<OsString>,
 }
 
-pub(crate) fn run(args: &CompactionArgs, context: &mut Context) -> Result<(), Error> {
+pub(crate) fn run(args: &CompactionArgs, context: &mut CtlContext) -> Result<(), Error> {
     if let Some(kept) = args.keep {
         return keep(kept, args, context);
     }
@@ -51,13 +51,13 @@ pub(crate) fn run(args: &CompactionArgs, context: &mut Context) -> Result<(), Er
     }
     let client = session.client.within(session.timeout());
     let request = CompactionRequest { revision, physical: args.physical };
-    session.run_logged(Rpc::COMPACT, client.compact(request))?;
+    session.run_logged(RpcName::COMPACT, client.compact(request))?;
     writeln!(context.out, "compacted revision {revision}")?;
     Ok(())
 }
 
 /// Succeeds if the history is already short enough, so that a scheduled job can repeat it.
-fn keep(kept: u64, args: &CompactionArgs, context: &mut Context) -> Result<(), Error> {
+fn keep(kept: u64, args: &CompactionArgs, context: &mut CtlContext) -> Result<(), Error> {
     if !args.args.is_empty() {
         return Err(Error::usage("compaction takes a revision or --keep, not both"));
     }
@@ -87,7 +87,7 @@ fn preview(
     revision: i64,
     current: i64,
     args: &CompactionArgs,
-    session: &Session,
+    session: &CtlSession,
     out: &mut dyn Write,
 ) -> Result<(), Error> {
     if revision > current {
@@ -114,14 +114,14 @@ fn span(first: i64, last: i64) -> String {
     if first == last { format!("revision {first}") } else { format!("revisions {first} to {last}") }
 }
 
-fn current_revision(session: &Session) -> Result<i64, Error> {
+fn current_revision(session: &CtlSession) -> Result<i64, Error> {
     let client = session.client_with_timeout();
     let reply = session.run(client.range(revision_read()))?;
     Ok(reply.header.unwrap_or_default().revision)
 }
 
 /// No cheap call reports the oldest readable revision, so this bisects with reads of one key.
-fn oldest_revision(current: i64, session: &Session) -> Result<i64, Error> {
+fn oldest_revision(current: i64, session: &CtlSession) -> Result<i64, Error> {
     let (mut low, mut high) = (1, current);
     while low < high {
         let revision = i64::midpoint(low, high);

@@ -11,7 +11,7 @@ use std::io::Write;
 use std::path::{Path, PathBuf};
 
 use crate::cmd::config::contexts::{ClusterContext, ContextError, Contexts, config_path};
-use crate::cmd::ctl::session::Context;
+use crate::cmd::ctl::session::CtlContext;
 use crate::cmd::output::warn;
 use crate::cmd::workload::CONTAINER_HINT;
 use crate::cmd::{Error, Exit, config, formats};
@@ -134,7 +134,7 @@ impl From<ContextError> for Error {
     }
 }
 
-pub(crate) fn run(command: &ContextCommand, context: &mut Context) -> Result<(), Error> {
+pub(crate) fn run(command: &ContextCommand, context: &mut CtlContext) -> Result<(), Error> {
     let file = config_path()?;
     match command {
         ContextCommand::Add(args) => {
@@ -225,7 +225,7 @@ fn save(
     cluster: ClusterContext,
     force: bool,
     make_current: bool,
-    context: &mut Context,
+    context: &mut CtlContext,
 ) -> Result<(), Error> {
     let all = Contexts::change(file, |all| {
         if all.contexts.contains_key(name) && !force {
@@ -241,7 +241,7 @@ fn save(
     confirm(&all, file, name, context)
 }
 
-fn confirm(all: &Contexts, file: &Path, name: &str, context: &mut Context) -> Result<(), Error> {
+fn confirm(all: &Contexts, file: &Path, name: &str, context: &mut CtlContext) -> Result<(), Error> {
     let is = if all.current.as_deref() == Some(name) { "the current context" } else { "saved" };
     writeln!(context.out, "context {name} is {is}, in {}", file.display())?;
     warn_about_variables(all, file, Some(name), context)
@@ -252,7 +252,7 @@ fn warn_about_variables(
     all: &Contexts,
     file: &Path,
     subject: Option<&str>,
-    context: &mut Context,
+    context: &mut CtlContext,
 ) -> Result<(), Error> {
     context.out.flush()?;
     overrides::warn(all, file, subject, context);

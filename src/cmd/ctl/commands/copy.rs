@@ -6,14 +6,14 @@ use std::os::unix::ffi::OsStrExt;
 use crate::base::diagnostic::Diagnostic;
 use crate::base::text::shell::quote;
 use crate::cmd::analysis::{escape, get_hints};
-use crate::cmd::ctl::bulk::{Ask, Bulk, BulkArgs, UndoCommand, name_permission, needs_force};
+use crate::cmd::ctl::bulk::{Ask, BulkArgs, BulkRun, UndoCommand, name_permission, needs_force};
 use crate::cmd::ctl::findings::Findings;
-use crate::cmd::ctl::session::{Context, Session};
+use crate::cmd::ctl::session::{CtlContext, CtlSession};
 use crate::cmd::output::warn;
 use crate::cmd::parser::{NATIVE_ONLY, PREFIX_SOURCE};
-use crate::cmd::selection::{Keys, ObjectArgs, PatternArgs};
+use crate::cmd::selection::{CandidateKeys, ObjectArgs, PatternArgs};
 use crate::cmd::{Error, Progress, formats};
-use crate::keys::analysis::{Fetch, NO_PROGRESS, Patterns, Selector, Source};
+use crate::keys::analysis::{Fetch, KeySelector, KeySource, NO_PROGRESS, Patterns};
 use crate::ops::edit::{CopyOptions, Goal, plan_copy};
 
 #[derive(Debug, clap::Args)]
@@ -90,7 +90,7 @@ impl CopyArgs {
 pub(crate) fn run(
     args: &CopyArgs,
     operation: Operation,
-    context: &mut Context,
+    context: &mut CtlContext,
 ) -> Result<(), Error> {
     let patterns = args.patterns.parse().map_err(Error::usage)?;
     let options = args.options(operation, &patterns)?;
@@ -146,14 +146,14 @@ fn copy(
     args: &CopyArgs,
     operation: Operation,
     options: CopyOptions<'_>,
-    context: &mut Context,
+    context: &mut CtlContext,
 ) -> Result<(), Error> {
     let session = context.connect()?;
     let [from, to] = options.selectors();
     let cluster = session.source(&from, 0)?;
     let written = options.written_keys();
     let undo = UndoCommand::new(&written, &ObjectArgs::default(), context);
-    let bulk = Bulk::new(&args.bulk, &session, &written, cluster.revision(), undo)?;
+    let bulk = BulkRun::new(&args.bulk, &session, &written, cluster.revision(), undo)?;
     let progress = Progress::start(context.mode, "reading");
     let plan =
         plan_copy(&cluster, options, bulk.review(), &|done, total| progress.update(done, total));
@@ -161,7 +161,7 @@ fn copy(
     let plan = plan.map_err(|error| bulk.explain(error))?;
     // An exclusion also applies to the destinations.
     let rename = |key: &[u8]| options.destination_of(key);
-    let keys = [Keys::Live(&cluster), Keys::Renamed(&cluster, &from, &rename)];
+    let keys = [CandidateKeys::Live(&cluster), CandidateKeys::Renamed(&cluster, &from, &rename)];
     let mistakes = args.patterns.without_followers().check(&from, &keys)?;
     let mut findings = Findings::of_selection(mistakes);
     match describe_odd_names(options) {
@@ -201,7 +201,7 @@ fn copy(
 }
 
 /// Reports the sources that were created during a move, so that nobody deletes them as leftovers.
-fn warn_if_not_empty(options: CopyOptions<'_>, from: &Selector, session: &Session) {
+fn warn_if_not_empty(options: CopyOptions<'_>, from: &KeySelector, session: &CtlSession) {
     let has_keys = session.source(from, 0).and_then(|cluster| {
         for pair in cluster.scan(from, Fetch::Keys, NO_PROGRESS)? {
             if !options.patterns.excludes(&options.destination_of(&pair?.key)) {

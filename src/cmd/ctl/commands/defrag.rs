@@ -15,11 +15,15 @@ use crate::base::excerpt::Url;
 use crate::client;
 use crate::client::choice::ClusterPin;
 use crate::cmd::config::flag::Flag;
-use crate::cmd::ctl::session::{CommandRuntime, Context, Rpc, Session, Setup, Target, runtime};
+use crate::cmd::ctl::session::{
+    CommandRuntime, CtlContext, CtlSession, RpcName, Setup, TargetEndpoint, runtime,
+};
 use crate::cmd::output::write_note;
 use crate::cmd::parser::NATIVE_ONLY;
 use crate::cmd::{Error, Exit, Mode, formats};
-use crate::ops::defrag::{Condition, DefragError, DefragOptions, Event, defragment};
+use crate::ops::defrag::{
+    DefragEvent, DefragOptions, OnlineDefragError, SizeCondition, defragment,
+};
 use crate::ops::survey::{METRICS_HINT, Transfer};
 
 #[derive(Debug, Clone, clap::Args)]
@@ -95,10 +99,10 @@ pub(crate) struct DefragArgs {
 /// steps, while the member went on working.
 const WORK_TIMEOUT: Duration = Duration::from_secs(600);
 
-pub(crate) fn run(args: &DefragArgs, context: &mut Context) -> Result<(), Error> {
+pub(crate) fn run(args: &DefragArgs, context: &mut CtlContext) -> Result<(), Error> {
     let args = &DefragArgs { json: args.json || context.asks_for_ndjson(), ..args.clone() };
     let condition = args.only_if.as_deref().map(parse_condition).transpose()?;
-    if args.compact && condition.is_some_and(Condition::depends_on_use) {
+    if args.compact && condition.is_some_and(SizeCondition::depends_on_use) {
         return Err(Error::usage(
             "--compact cannot be used with a condition on free or used, because the compaction \
              changes them",
@@ -118,12 +122,12 @@ pub(crate) fn run(args: &DefragArgs, context: &mut Context) -> Result<(), Error>
     }
     let runtime = runtime()?;
     let mut failed = false;
-    for Target { endpoint, .. } in setup.targets(args.cluster, &runtime, context)? {
+    for TargetEndpoint { endpoint, .. } in setup.targets(args.cluster, &runtime, context)? {
         let session = setup.anonymous(std::slice::from_ref(&endpoint), &runtime, "etcd-client")?;
         session.log_in()?;
         let client = session.client.within(session.timeout());
         let began = Instant::now();
-        let done = session.run_logged(Rpc::DEFRAGMENT, client.defragment());
+        let done = session.run_logged(RpcName::DEFRAGMENT, client.defragment());
         let took = began.elapsed();
         match done {
             Ok(_) => print_finished(&endpoint, took, &mut context.out)?,
@@ -146,8 +150,8 @@ fn reject_directory(args: &DefragArgs) -> Result<(), Error> {
         .hint(format!("for a stopped member, run `ekutl defrag {path}`")))
 }
 
-fn parse_condition(text: &str) -> Result<Condition, Error> {
-    Condition::parse(text).map_err(|reason| {
+fn parse_condition(text: &str) -> Result<SizeCondition, Error> {
+    SizeCondition::parse(text).map_err(|reason| {
         Error::usage(format!("--if {text:?}: {reason}"))
             .hint("write a condition such as free>200MiB, free>30% or quota>80%")
     })
@@ -156,8 +160,8 @@ fn parse_condition(text: &str) -> Result<Condition, Error> {
 fn run_rolling(
     setup: &mut Setup,
     args: &DefragArgs,
-    condition: Option<Condition>,
-    context: &mut Context,
+    condition: Option<SizeCondition>,
+    context: &mut CtlContext,
 ) -> Result<(), Error> {
     let runtime = runtime()?;
     let (endpoints, has_all) = select_endpoints(setup, args, &runtime, context)?;
@@ -180,8 +184,8 @@ fn run_rolling(
     };
     let mut has_begun = false;
     let mut is_complete = has_all;
-    let mut report = |event: Event<'_>| {
-        has_begun |= matches!(event, Event::Defragmented { .. });
+    let mut report = |event: DefragEvent<'_>| {
+        has_begun |= matches!(event, DefragEvent::Defragmented { .. });
         is_complete &= !leaves_work(&event, endpoints.len());
         print_event(&event, args, &session, &mut context.out)
     };
@@ -195,7 +199,7 @@ fn select_endpoints(
     setup: &mut Setup,
     args: &DefragArgs,
     runtime: &Rc<CommandRuntime>,
-    context: &mut Context,
+    context: &mut CtlContext,
 ) -> Result<(Vec<String>, bool), Error> {
     let mut endpoints = Vec::new();
     let mut has_all = true;
@@ -219,16 +223,16 @@ fn select_endpoints(
 }
 
 /// Returns whether a member that the user meant to defragment is skipped.
-fn leaves_work(event: &Event<'_>, endpoints: usize) -> bool {
+fn leaves_work(event: &DefragEvent<'_>, endpoints: usize) -> bool {
     match event {
-        Event::Unreachable { .. } | Event::Behind { .. } => true,
-        Event::Learner { .. } => endpoints == 1,
+        DefragEvent::Unreachable { .. } | DefragEvent::Behind { .. } => true,
+        DefragEvent::Learner { .. } => endpoints == 1,
         _ => false,
     }
 }
 
 /// Explains why a member failed to defragment its database.
-fn explain_failure(error: client::Error, args: &DefragArgs, session: &Session) -> Error {
+fn explain_failure(error: client::Error, args: &DefragArgs, session: &CtlSession) -> Error {
     let is_disk_full =
         error.status().is_some_and(|it| CauseId::of_exit(&it.message) == CauseId::DiskFull);
     let failure = session.explain_request(error);
@@ -250,55 +254,60 @@ fn explain_failure(error: client::Error, args: &DefragArgs, session: &Session) -
     ])
 }
 
-fn explain(error: DefragError, has_begun: bool, args: &DefragArgs, session: &Session) -> Error {
+fn explain(
+    error: OnlineDefragError,
+    has_begun: bool,
+    args: &DefragArgs,
+    session: &CtlSession,
+) -> Error {
     const STOPPED: &str = "the remaining members were not defragmented";
-    let hinted = |error: &DefragError, hint: &str| Error::new(error).hint(hint);
+    let hinted = |error: &OnlineDefragError, hint: &str| Error::new(error).hint(hint);
     let failure = match error {
-        DefragError::Report(error) => return error.into(),
-        DefragError::Defragment { endpoint, took, source } => {
+        OnlineDefragError::Report(error) => return error.into(),
+        OnlineDefragError::Defragment { endpoint, took, source } => {
             print_failed(&endpoint, took, &explain_failure(*source, args, session), session.mode);
             write_note(STOPPED);
             return Error::reported(Exit::Error);
         }
-        DefragError::Lagging { .. } => return Diagnostic::new(error).note(STOPPED).into(),
-        DefragError::StillFull { is_learner: true, .. } => {
+        OnlineDefragError::Lagging { .. } => return Diagnostic::new(error).note(STOPPED).into(),
+        OnlineDefragError::StillFull { is_learner: true, .. } => {
             return hinted(
                 &error,
                 "stop the learner, and run `ekutl defrag` on its data directory",
             );
         }
-        DefragError::StillFull { .. } => {
+        OnlineDefragError::StillFull { .. } => {
             let hint = "use --cluster and --compact; if that frees too little, delete keys (see \
                         `ekctl top`) or raise --quota-backend-bytes";
             return hinted(&error, hint);
         }
-        DefragError::Request(error) => session.explain_request(error),
-        DefragError::Compact { source, .. } => {
+        OnlineDefragError::Request(error) => session.explain_request(error),
+        OnlineDefragError::Compact { source, .. } => {
             session.explain_request(source).map_text(|text| format!("cannot compact: {text}"))
         }
-        DefragError::StillSending { transfer: Transfer::RaftSnapshot, .. } => {
+        OnlineDefragError::StillSending { transfer: Transfer::RaftSnapshot, .. } => {
             hinted(&error, "try again when that member has caught up; `ekctl doctor` names it")
         }
-        DefragError::StillSending { transfer: Transfer::Backup, .. } => hinted(
+        OnlineDefragError::StillSending { transfer: Transfer::Backup, .. } => hinted(
             &error,
             "try again after the backup; if it has stalled, stop the program that takes it",
         ),
-        DefragError::UnknownQuota { .. } => {
+        OnlineDefragError::UnknownQuota { .. } => {
             hinted(&error, "before 3.6, etcd reports it only at /metrics; use --if 'size>LIMIT'")
                 .hint(METRICS_HINT)
         }
-        DefragError::Busy { .. } => hinted(
+        OnlineDefragError::Busy { .. } => hinted(
             &error,
             "try again later, or list only the other members in --endpoints, without --cluster",
         ),
-        DefragError::NoLeader => hinted(
+        OnlineDefragError::NoLeader => hinted(
             &error,
             "run `ekctl doctor`; without a quorum, name one member, and pass no other flag",
         ),
-        DefragError::CutOff { .. }
-        | DefragError::Corrupt
-        | DefragError::SameMember { .. }
-        | DefragError::Stray(_) => hinted(&error, "run `ekctl doctor`"),
+        OnlineDefragError::CutOff { .. }
+        | OnlineDefragError::Corrupt
+        | OnlineDefragError::SameMember { .. }
+        | OnlineDefragError::Stray(_) => hinted(&error, "run `ekctl doctor`"),
     };
     let outcome = if has_begun { "stopped early" } else { "nothing was defragmented" };
     failure.map_text(|text| format!("{outcome}: {text}"))

@@ -30,12 +30,12 @@ use crate::base::go::flags::quoted;
 use crate::cmd::ctl::conditional::Condition;
 use crate::cmd::ctl::confirm::is_interactive;
 use crate::cmd::ctl::findings::{Approved, Consent, Findings};
-use crate::cmd::ctl::session::{Context, Rpc, Session};
+use crate::cmd::ctl::session::{CtlContext, CtlSession, RpcName};
 use crate::cmd::output::write_stderr;
 use crate::cmd::parser::NATIVE_ONLY;
 use crate::cmd::selection::{KeyArgs, exclude, range_of, reject_file_as_range_end};
 use crate::cmd::{Error, Exit, Mode, formats};
-use crate::keys::analysis::Selector;
+use crate::keys::analysis::KeySelector;
 use crate::ops::analysis;
 use crate::pb::errors;
 use crate::pb::etcdserverpb::DeleteRangeRequest;
@@ -100,7 +100,7 @@ const SEVERAL_KEYS: &str =
 /// What the arguments delete.
 struct Deletion {
     /// The key or range, narrowed by the filters.
-    selector: Selector,
+    selector: KeySelector,
     pattern: Option<Pattern>,
     condition: Option<Condition>,
     /// The request that deletes exactly those keys, if there is no filter.
@@ -241,7 +241,7 @@ impl DelArgs {
     }
 }
 
-pub(crate) fn run(args: &DelArgs, context: &mut Context) -> Result<(), Error> {
+pub(crate) fn run(args: &DelArgs, context: &mut CtlContext) -> Result<(), Error> {
     if context.mode == Mode::Compat {
         return run_as_etcdctl(args, context);
     }
@@ -253,18 +253,18 @@ pub(crate) fn run(args: &DelArgs, context: &mut Context) -> Result<(), Error> {
     }
 }
 
-fn run_as_etcdctl(args: &DelArgs, context: &mut Context) -> Result<(), Error> {
+fn run_as_etcdctl(args: &DelArgs, context: &mut CtlContext) -> Result<(), Error> {
     let request = args.request()?;
     // The delay does not count toward the command timeout.
     let deadline = context.deadline_from_now();
     let setup = context.configure()?;
     let session = setup.connect(&setup.globals.endpoints)?;
     let client = session.client_with_deadline(deadline);
-    let response = session.run_logged(Rpc::DELETE_RANGE, client.delete_range(request))?;
+    let response = session.run_logged(RpcName::DELETE_RANGE, client.delete_range(request))?;
     context.show(&session.output, &response)
 }
 
-fn connect(args: &DelArgs, context: &mut Context) -> Result<Session, Error> {
+fn connect(args: &DelArgs, context: &mut CtlContext) -> Result<CtlSession, Error> {
     let setup = context.configure()?;
     if args.dry_run && setup.output.hex {
         return Err(Error::with(Exit::Unsupported, "--dry-run cannot be used with --hex"));

@@ -4,13 +4,13 @@ use std::ffi::OsString;
 use std::os::unix::ffi::OsStrExt as _;
 
 use crate::cmd::analysis::{DiffFlags, SummaryFormat};
-use crate::cmd::ctl::session::{Context, verdict};
+use crate::cmd::ctl::session::{CtlContext, verdict};
 use crate::cmd::input::InputArgs;
 use crate::cmd::offline::read_backup;
 use crate::cmd::output::warn;
 use crate::cmd::selection::is_clearly_prefix;
 use crate::cmd::{Error, Exit, Progress, formats};
-use crate::keys::analysis::{Selector, Source};
+use crate::keys::analysis::{KeySelector, KeySource};
 
 #[derive(Debug, clap::Args)]
 #[command(
@@ -40,13 +40,13 @@ pub(crate) struct DiffArgs {
     args: Vec<OsString>,
 }
 
-pub(in crate::cmd::ctl) fn run(args: &DiffArgs, context: &mut Context) -> Result<(), Error> {
+pub(in crate::cmd::ctl) fn run(args: &DiffArgs, context: &mut CtlContext) -> Result<(), Error> {
     verdict(if args.prefixes { compare_prefixes(args, context) } else { compare(args, context) })
 }
 
 fn compare(
     DiffArgs { flags, force, input, args, .. }: &DiffArgs,
-    context: &mut Context,
+    context: &mut CtlContext,
 ) -> Result<Exit, Error> {
     let (selector, files) =
         flags.keys.with_optional_input(args, 1, flags.has_revision()).map_err(Error::usage)?;
@@ -57,7 +57,7 @@ fn compare(
     let format = SummaryFormat::of(session.output.format);
     let printer = flags.printer(selector.root(), format).map_err(Error::usage)?;
     let [rev_a, rev_b] = flags.revisions();
-    let mut show = |a: &dyn Source| {
+    let mut show = |a: &dyn KeySource| {
         let b = session.source(&selector, rev_b)?;
         let progress = Progress::start_while_printing(context.mode, "comparing");
         let update = |done, total| progress.update(done, total);
@@ -74,7 +74,7 @@ fn compare(
 
 fn compare_prefixes(
     DiffArgs { flags, args, .. }: &DiffArgs,
-    context: &mut Context,
+    context: &mut CtlContext,
 ) -> Result<Exit, Error> {
     let [first, second] = &args[..] else {
         return Err(Error::usage("--prefixes takes two prefixes, and no file"));
@@ -88,7 +88,7 @@ fn compare_prefixes(
     if prefixes[0].ends_with(b"/") != prefixes[1].ends_with(b"/") {
         warn(format_args!("only one of the prefixes ends with a slash"));
     }
-    let selectors = prefixes.map(Selector::prefix);
+    let selectors = prefixes.map(KeySelector::prefix);
     let session = context.connect()?;
     let format = SummaryFormat::of(session.output.format);
     let printer = flags.printer(selectors[0].root(), format).map_err(Error::usage)?;

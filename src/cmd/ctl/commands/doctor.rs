@@ -7,22 +7,24 @@ use std::ffi::OsString;
 use std::path::Path;
 
 pub(in crate::cmd) use for_node::ask_member;
-use report::Report;
+use report::ClusterDoctorReport;
 
 use crate::base::calendar::Timestamp;
 use crate::base::causes::CauseId;
-use crate::base::container::Routes;
+use crate::base::container::WorkloadRoutes;
 use crate::base::excerpt::Url;
 use crate::base::go::flags::GoDuration;
 use crate::base::release::UPGRADE_TARGETS;
 use crate::client::Failure;
 use crate::client::choice::ClusterPin;
-use crate::cmd::ctl::session::Context;
+use crate::cmd::ctl::session::CtlContext;
 use crate::cmd::output::single_line;
 use crate::cmd::{Error, Exit, Mode, formats};
 use crate::deployment::connection_settings;
-use crate::doctor::Severity;
-use crate::doctor::cluster::{self, Finding, HashPolicy, LocalCertificates, Member, SurveyOptions};
+use crate::doctor::DoctorSeverity;
+use crate::doctor::cluster::{
+    self, ClusterFinding, HashPolicy, LocalCertificates, SurveyOptions, SurveyedMember,
+};
 use crate::doctor::repair::{Deployment, Rancher, Site, find_site};
 use crate::doctor::upgrade::parse_target;
 
@@ -81,7 +83,7 @@ pub(crate) struct DoctorArgs {
     args: Vec<OsString>,
 }
 
-pub(in crate::cmd::ctl) fn run(args: &DoctorArgs, context: &mut Context) -> Result<(), Error> {
+pub(in crate::cmd::ctl) fn run(args: &DoctorArgs, context: &mut CtlContext) -> Result<(), Error> {
     check(args, context).map_err(|failure| {
         if args.strict_exit && failure.exit(Mode::Native) == Exit::Error {
             failure.with_exit(Exit::CannotTell)
@@ -91,7 +93,7 @@ pub(in crate::cmd::ctl) fn run(args: &DoctorArgs, context: &mut Context) -> Resu
     })
 }
 
-fn check(args: &DoctorArgs, context: &mut Context) -> Result<(), Error> {
+fn check(args: &DoctorArgs, context: &mut CtlContext) -> Result<(), Error> {
     if !args.args.is_empty() {
         return Err(Error::usage("doctor takes no arguments")
             .hint("choose a cluster with --endpoints, or check files with `ekutl doctor`"));
@@ -123,15 +125,19 @@ fn check(args: &DoctorArgs, context: &mut Context) -> Result<(), Error> {
         report.findings.push(cluster::check_revision(&report.survey, revision));
     }
     context.show(&report.output, &report)?;
-    if report.severity() == Severity::Error { Err(Error::reported(Exit::Error)) } else { Ok(()) }
+    if report.severity() == DoctorSeverity::Error {
+        Err(Error::reported(Exit::Error))
+    } else {
+        Ok(())
+    }
 }
 
 /// Runs the checks. If no endpoint answers, `failures` receives the reason for each.
 fn examine(
     options: SurveyOptions<'_>,
-    context: &mut Context,
+    context: &mut CtlContext,
     failures: &mut Vec<Failure>,
-) -> Result<Report, Error> {
+) -> Result<ClusterDoctorReport, Error> {
     let mut setup = context.configure()?;
     setup.pin = ClusterPin::lenient();
     let [cert, ca] =
@@ -179,7 +185,7 @@ fn examine(
     if lacks_quorum || !replaced.is_empty() {
         findings = cluster::diagnose(&survey, &local, now());
     }
-    Ok(Report {
+    Ok(ClusterDoctorReport {
         output: setup.output,
         lists_all_checks: false,
         routes: setup.routes.clone(),
@@ -191,7 +197,7 @@ fn examine(
     })
 }
 
-fn site_of(member: &Member, routes: &Routes, ca: Option<&Path>) -> Site {
+fn site_of(member: &SurveyedMember, routes: &WorkloadRoutes, ca: Option<&Path>) -> Site {
     match (&member.workload, routes.target()) {
         (Some(workload), _) => find_site(&connection_settings(workload), None, None),
         (None, Some(other)) => Site::of(&other.workload, None).of_peer(),
@@ -207,9 +213,9 @@ fn now() -> i64 {
 }
 
 /// Adds a line for each error in `findings` to a failure to connect.
-fn with_findings(failure: Error, mut findings: Vec<Finding>) -> Error {
-    findings.retain(|finding| finding.severity == Severity::Error);
-    findings.sort_by_key(Finding::check_name);
+fn with_findings(failure: Error, mut findings: Vec<ClusterFinding>) -> Error {
+    findings.retain(|finding| finding.severity == DoctorSeverity::Error);
+    findings.sort_by_key(ClusterFinding::check_name);
     let lines = findings.iter().map(|finding| match &finding.repair {
         Some(repair) => {
             format!("\n{}; {}", single_line(&finding.message), single_line(&repair.text("; ")))

@@ -6,7 +6,7 @@ use crate::base::diagnostic::Diagnostic;
 use crate::base::release::Version;
 use crate::cmd::ctl::args::text;
 use crate::cmd::ctl::findings::Findings;
-use crate::cmd::ctl::session::{Context, Rpc};
+use crate::cmd::ctl::session::{CtlContext, RpcName};
 use crate::cmd::output::Note;
 use crate::cmd::parser::NATIVE_ONLY;
 use crate::cmd::{Error, formats};
@@ -53,7 +53,7 @@ pub(crate) struct EnableArgs {
     target: DowngradeArgs,
 }
 
-pub(crate) fn run(command: &DowngradeCommand, context: &mut Context) -> Result<(), Error> {
+pub(crate) fn run(command: &DowngradeCommand, context: &mut CtlContext) -> Result<(), Error> {
     let (name, action, version) = match command {
         DowngradeCommand::Validate(args) => ("validate", DowngradeAction::Validate, target(args)?),
         DowngradeCommand::Enable(args) => {
@@ -71,7 +71,7 @@ pub(crate) fn run(command: &DowngradeCommand, context: &mut Context) -> Result<(
     let client = session.client_with_deadline(context.deadline());
     let request = DowngradeRequest { action: action as i32, version };
     let answer = client.downgrade(request);
-    let answer = session.run_logged(Rpc::DOWNGRADE, answer)?;
+    let answer = session.run_logged(RpcName::DOWNGRADE, answer)?;
     let line = format!("Downgrade {name} success, cluster version {}", answer.version);
     context.show(&session.output, &Note { line, message: &answer })
 }

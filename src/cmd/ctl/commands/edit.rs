@@ -19,11 +19,11 @@ use crate::base::text::shell::quote_path;
 use crate::cmd::analysis::SummaryFormat;
 use crate::cmd::analysis::k8s::{bypass_warning, warn_of_defects};
 use crate::cmd::ctl::args::Stop;
-use crate::cmd::ctl::session::{Context, Session};
+use crate::cmd::ctl::session::{CtlContext, CtlSession};
 use crate::cmd::output::{write_note, write_stderr_line};
 use crate::cmd::{Error, Exit, formats};
 use crate::keys::kubernetes::opaque_format;
-use crate::ops::edit::{Action, Change, Writer};
+use crate::ops::edit::{EditAction, EditWriter, KeyEdit};
 use crate::pb::etcdserverpb::RangeRequest;
 use crate::pb::mvccpb::KeyValue;
 
@@ -52,7 +52,7 @@ pub(crate) struct EditArgs {
     args: Vec<OsString>,
 }
 
-pub(crate) fn run(args: &EditArgs, context: &mut Context) -> Result<(), Error> {
+pub(crate) fn run(args: &EditArgs, context: &mut CtlContext) -> Result<(), Error> {
     let [key] = &args.args[..] else { return Err(Error::usage("edit takes one key")) };
     let key = Bytes::copy_from_slice(key.as_bytes());
     let session = context.connect()?;
@@ -88,7 +88,7 @@ pub(crate) fn run(args: &EditArgs, context: &mut Context) -> Result<(), Error> {
             write_stderr_line(bypass_warning());
         }
         let lease = current.as_ref().map_or(0, |pair| pair.lease);
-        let change = Change::put(key, new.into(), lease, current.as_ref());
+        let change = KeyEdit::put(key, new.into(), lease, current.as_ref());
         save(change, &session).map(|()| true)
     });
     if saved.is_err() && draft.has_work(old) {
@@ -144,23 +144,23 @@ fn rejected(problem: Diagnostic) -> Error {
     Error::with(Exit::InvalidInput, problem).map_text(|text| format!("nothing was written: {text}"))
 }
 
-fn save(change: Change, session: &Session) -> Result<(), Error> {
+fn save(change: KeyEdit, session: &CtlSession) -> Result<(), Error> {
     let client = session.client_with_timeout();
     let key = quoted(&change.key);
     let mut action = change.action();
     session.block_on(async {
-        let mut writer = Writer::new(&client);
-        let mut done = |it: Change| action = it.action();
+        let mut writer = EditWriter::new(&client);
+        let mut done = |it: KeyEdit| action = it.action();
         let write = session.run_async(writer.write(vec![change], &mut done));
         Stop::listen()?.clean_up(write).await?
     })?;
     match action {
-        Action::Modified | Action::Expired => Err(Error::with(
+        EditAction::Modified | EditAction::Expired => Err(Error::with(
             Exit::Conflict,
             format!("key {key} was changed or deleted during the edit"),
         )
         .hint("see the change with `ekctl history --diff`, then edit the key again")),
-        Action::TooLarge => Err(Error::new("the value exceeds the request size limit")),
+        EditAction::TooLarge => Err(Error::new("the value exceeds the request size limit")),
         _ => Ok(()),
     }
 }

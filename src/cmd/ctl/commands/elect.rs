@@ -7,7 +7,7 @@ use std::os::unix::ffi::OsStrExt;
 use crate::client::{Election, Observer, Session as Lease};
 use crate::cmd::ctl::args::{Stop, TTL, grant_and_listen, recipe_failure, report_failed_revoke};
 use crate::cmd::ctl::reader::Reader;
-use crate::cmd::ctl::session::{Context, Rpc, Session, monitor_leader};
+use crate::cmd::ctl::session::{CtlContext, CtlSession, RpcName, monitor_leader};
 use crate::cmd::{Error, Mode, formats};
 use crate::pb::etcdserverpb::RangeRequest;
 
@@ -28,7 +28,7 @@ pub(crate) struct ElectArgs {
     pub args: Vec<OsString>,
 }
 
-pub(crate) fn run(args: &ElectArgs, context: &mut Context) -> Result<(), Error> {
+pub(crate) fn run(args: &ElectArgs, context: &mut CtlContext) -> Result<(), Error> {
     if !matches!(args.args.len(), 1 | 2) {
         return Err(Error::usage(
             "elect takes one election name argument and an optional proposal argument",
@@ -48,7 +48,7 @@ pub(crate) fn run(args: &ElectArgs, context: &mut Context) -> Result<(), Error> 
 }
 
 /// Prints the current leader and each successor, until a signal arrives or the reader has gone.
-async fn observe(name: &[u8], session: &Session, context: &mut Context) -> Result<(), Error> {
+async fn observe(name: &[u8], session: &CtlSession, context: &mut CtlContext) -> Result<(), Error> {
     let mut stop = Stop::listen()?;
     let reader = Reader::of_stdout();
     let mut observer = Observer::new(&session.client, name);
@@ -74,8 +74,8 @@ async fn observe(name: &[u8], session: &Session, context: &mut Context) -> Resul
 async fn stand(
     name: &[u8],
     proposal: &[u8],
-    session: &Session,
-    context: &mut Context,
+    session: &CtlSession,
+    context: &mut CtlContext,
 ) -> Result<(), Error> {
     let (lease, mut stop) = grant_and_listen(TTL, None, session).await?;
     let result = lead(name, proposal, &lease, &mut stop, session, context).await;
@@ -94,8 +94,8 @@ async fn lead(
     proposal: &[u8],
     lease: &Lease,
     stop: &mut Stop,
-    session: &Session,
-    context: &mut Context,
+    session: &CtlSession,
+    context: &mut CtlContext,
 ) -> Result<(), Error> {
     let mut election = Election::new(lease, name);
     tokio::select! {
@@ -113,7 +113,7 @@ async fn lead(
         }
     }
     let request = RangeRequest::new(election.key());
-    let own = session.run_logged_async(Rpc::RANGE, session.client.range(request)).await?;
+    let own = session.run_logged_async(RpcName::RANGE, session.client.range(request)).await?;
     context.show(&session.output, &own)?;
     context.out.flush()?;
     tokio::select! {

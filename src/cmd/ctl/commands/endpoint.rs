@@ -11,9 +11,11 @@ use super::alarm;
 use crate::base::go::flags::GoDuration;
 use crate::client::reconfigure::RETRY_INTERVAL;
 use crate::client::{self, Client};
-use crate::cmd::ctl::session::{Context, Rpc, Session, Setup, Target, runtime};
-use crate::cmd::output::endpoint::{self as output, Hashes, Health, Healths, Statuses};
-use crate::cmd::output::{Format, write_stderr};
+use crate::cmd::ctl::session::{CtlContext, CtlSession, RpcName, Setup, TargetEndpoint, runtime};
+use crate::cmd::output::endpoint::{
+    self as output, EndpointHashes, EndpointHealth, Healths, Statuses,
+};
+use crate::cmd::output::{OutputFormat, write_stderr};
 use crate::cmd::{Error, Exit, Mode, formats};
 use crate::pb::errors;
 use crate::pb::etcdserverpb::{
@@ -72,7 +74,7 @@ pub(crate) struct HashkvArgs {
     pub args: Vec<OsString>,
 }
 
-pub(crate) fn run(args: &Endpoint, context: &mut Context) -> Result<(), Error> {
+pub(crate) fn run(args: &Endpoint, context: &mut CtlContext) -> Result<(), Error> {
     let mut setup = context.configure()?;
     // `--cluster` is the only non-global flag that an environment variable can set.
     let cluster = args.cluster
@@ -111,7 +113,7 @@ fn is_healthy<T>(commit: &Result<T, client::Error>) -> bool {
 }
 
 /// Waits while a voter answers as a learner, because it has not yet applied its own promotion.
-async fn await_promotion(session: &Session) {
+async fn await_promotion(session: &CtlSession) {
     let deadline = Instant::now() + session.timeout();
     let client = session.client.wait_for_ready(false).within(LEARNER_PROBE_TIMEOUT);
     while Instant::now() < deadline {
@@ -122,7 +124,7 @@ async fn await_promotion(session: &Session) {
     }
 }
 
-fn health(setup: &mut Setup, cluster: bool, context: &mut Context) -> Result<(), Error> {
+fn health(setup: &mut Setup, cluster: bool, context: &mut CtlContext) -> Result<(), Error> {
     let runtime = runtime()?;
     let targets = setup.targets(cluster, &runtime, context)?;
     let mut sessions = Vec::new();
@@ -143,7 +145,7 @@ fn health(setup: &mut Setup, cluster: bool, context: &mut Context) -> Result<(),
             }
             if let Err(failure) = session.log_in_async().await.and(targets[at].check()) {
                 let endpoint = targets[at].endpoint.clone();
-                list.push(Health {
+                list.push(EndpointHealth {
                     endpoint,
                     healthy: false,
                     took: None,
@@ -167,8 +169,10 @@ fn health(setup: &mut Setup, cluster: bool, context: &mut Context) -> Result<(),
     });
     let unchecked: Vec<_> =
         targets.iter().filter(|it| it.is_out_of_reach).map(|it| it.endpoint.as_str()).collect();
-    let has_failed = |it: &&Health| !it.error.is_empty() && !unchecked.contains(&&*it.endpoint);
-    let failure_lines: String = list.iter().filter(has_failed).map(Health::complaint).collect();
+    let has_failed =
+        |it: &&EndpointHealth| !it.error.is_empty() && !unchecked.contains(&&*it.endpoint);
+    let failure_lines: String =
+        list.iter().filter(has_failed).map(EndpointHealth::complaint).collect();
     context.show(&setup.output, &Healths(list))?;
     context.out.flush()?;
     if failure_lines.is_empty() {
@@ -177,18 +181,18 @@ fn health(setup: &mut Setup, cluster: bool, context: &mut Context) -> Result<(),
             _ => Err(Error::new(format!("not checked: {}", unchecked.join(", ")))),
         };
     }
-    if setup.output.format == Format::Simple {
+    if setup.output.format == OutputFormat::Simple {
         write_stderr(&failure_lines);
     }
     Err(Error::new("unhealthy cluster"))
 }
 
-fn verdict(session: &Session, target: &Target, checked: Checked) -> Health {
+fn verdict(session: &CtlSession, target: &TargetEndpoint, checked: Checked) -> EndpointHealth {
     let healthy = is_healthy(&checked.commit);
     let sender = target.check_sender(checked.commit.as_ref().ok().copied().flatten());
     let mut error = sender.err().map(|failure| failure.render(session.mode)).unwrap_or_default();
     if let Err(cause) = &checked.commit {
-        let text = session.failed(Rpc::RANGE, cause).render(session.mode);
+        let text = session.failed(RpcName::RANGE, cause).render(session.mode);
         if !healthy {
             error = text;
         }
@@ -205,12 +209,12 @@ fn verdict(session: &Session, target: &Target, checked: Checked) -> Health {
             }
         }
         Some(Err(cause)) => {
-            session.failed(Rpc::ALARM, &cause);
+            session.failed(RpcName::ALARM, &cause);
             error.push_str("Unable to fetch the alarm list");
         }
         _ => {}
     }
-    Health {
+    EndpointHealth {
         endpoint: target.endpoint.clone(),
         healthy: error.is_empty(),
         took: Some(checked.took),
@@ -220,8 +224,8 @@ fn verdict(session: &Session, target: &Target, checked: Checked) -> Health {
 
 /// Runs a call that describes one member, and checks which member answered.
 fn ask<T>(
-    session: &Session,
-    target: &Target,
+    session: &CtlSession,
+    target: &TargetEndpoint,
     call: impl Future<Output = Result<T, Error>>,
     header: fn(&T) -> Option<ResponseHeader>,
 ) -> Result<T, Error> {
@@ -234,7 +238,7 @@ fn ask<T>(
     Ok(response)
 }
 
-fn status(setup: &mut Setup, cluster: bool, context: &mut Context) -> Result<(), Error> {
+fn status(setup: &mut Setup, cluster: bool, context: &mut CtlContext) -> Result<(), Error> {
     let runtime = runtime()?;
     let mut list = Vec::new();
     let mut failed = false;
@@ -242,9 +246,10 @@ fn status(setup: &mut Setup, cluster: bool, context: &mut Context) -> Result<(),
         let endpoint = target.endpoint.clone();
         let session = setup.anonymous(std::slice::from_ref(&endpoint), &runtime, "etcd-client")?;
         session.log_in()?;
-        let call = session.run_logged_async(Rpc::STATUS, member_status(setup, &session, &endpoint));
+        let call =
+            session.run_logged_async(RpcName::STATUS, member_status(setup, &session, &endpoint));
         match ask(&session, &target, call, |response| response.header) {
-            Ok(response) => list.push(output::Status { endpoint, response }),
+            Ok(response) => list.push(output::EndpointStatus { endpoint, response }),
             Err(failure) => {
                 failed = true;
                 let what = format!("Failed to get the status of endpoint {endpoint}");
@@ -260,7 +265,7 @@ fn status(setup: &mut Setup, cluster: bool, context: &mut Context) -> Result<(),
 /// configured endpoints. It does not start with them, because they may belong to different clusters.
 async fn member_status(
     setup: &Setup,
-    session: &Session,
+    session: &CtlSession,
     endpoint: &str,
 ) -> Result<StatusResponse, client::Error> {
     let result = session.client.within(session.timeout()).status().await;
@@ -277,7 +282,7 @@ fn hashkv(
     setup: &mut Setup,
     revision: i64,
     cluster: bool,
-    context: &mut Context,
+    context: &mut CtlContext,
 ) -> Result<(), Error> {
     let runtime = runtime()?;
     let mut list = Vec::new();
@@ -288,9 +293,9 @@ fn hashkv(
         session.log_in()?;
         let client = session.client.within(session.timeout());
         let call =
-            session.run_logged_async(Rpc::HASH_KV, client.hash_kv(HashKvRequest { revision }));
+            session.run_logged_async(RpcName::HASH_KV, client.hash_kv(HashKvRequest { revision }));
         match ask(&session, &target, call, |response| response.header) {
-            Ok(response) => list.push(output::Hash { endpoint, response }),
+            Ok(response) => list.push(output::EndpointHash { endpoint, response }),
             Err(failure) => {
                 let what = format!("Failed to get the hash of endpoint {endpoint}");
                 failure.print_under(&what, session.mode);
@@ -298,7 +303,7 @@ fn hashkv(
             }
         }
     }
-    context.show(&setup.output, &Hashes(list))?;
+    context.show(&setup.output, &EndpointHashes(list))?;
     match setup.mode {
         // etcdctl prints the last error twice.
         Mode::Compat => last,

@@ -5,7 +5,7 @@ use std::ffi::OsString;
 use crate::cmd::analysis::k8s::TaskError;
 use crate::cmd::analysis::{ExportFlags, SummaryFormat};
 use crate::cmd::ctl::long_replay::FOR_DELETED;
-use crate::cmd::ctl::session::{Context, Session};
+use crate::cmd::ctl::session::{CtlContext, CtlSession};
 use crate::cmd::{Error, formats};
 use crate::ops::analysis::{AnalysisError, LongReplay};
 
@@ -30,7 +30,7 @@ pub(crate) struct ExportArgs {
     args: Vec<OsString>,
 }
 
-pub(in crate::cmd::ctl) fn run(args: &ExportArgs, context: &mut Context) -> Result<(), Error> {
+pub(in crate::cmd::ctl) fn run(args: &ExportArgs, context: &mut CtlContext) -> Result<(), Error> {
     let (export, _) = args.flags.prepare(&args.args, 0, args.force).map_err(Error::usage)?;
     let session = context.connect()?;
     let format = SummaryFormat::of(session.output.format);
@@ -44,7 +44,7 @@ pub(in crate::cmd::ctl) fn run(args: &ExportArgs, context: &mut Context) -> Resu
 }
 
 /// Converts the error of an online analysis to a message with a hint.
-pub(in crate::cmd::ctl) fn explain(error: AnalysisError, session: &Session) -> Error {
+pub(in crate::cmd::ctl) fn explain(error: AnalysisError, session: &CtlSession) -> Error {
     let hint = match error {
         AnalysisError::Rpc(error) => return session.explain_request(error),
         AnalysisError::Output(error) => return error.into(),

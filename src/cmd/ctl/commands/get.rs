@@ -9,12 +9,12 @@ use std::path::Path;
 
 use crate::client::{self, Client, Code, RangeReader};
 use crate::cmd::analysis::{KubernetesArgs, get_hints};
-use crate::cmd::ctl::session::{Context, Rpc, Session};
-use crate::cmd::output::{Format, OutputOptions, RangeWriter, write_count, write_note};
+use crate::cmd::ctl::session::{CtlContext, CtlSession, RpcName};
+use crate::cmd::output::{OutputFormat, OutputOptions, RangeWriter, write_count, write_note};
 use crate::cmd::parser::NATIVE_ONLY;
 use crate::cmd::selection::{KeyArgs, RangeArgs, reject_file_as_range_end, sort_before_limit};
 use crate::cmd::{Error, Exit, Mode, formats};
-use crate::keys::analysis::Selector;
+use crate::keys::analysis::KeySelector;
 use crate::pb::errors;
 use crate::pb::etcdserverpb::{RangeRequest, RangeResponse};
 
@@ -96,10 +96,11 @@ impl GetArgs {
         if hex && (output.is_native_table() || !format.is_in_etcd()) {
             return Err(Error::usage("--hex requires -w simple, fields or json"));
         }
-        if self.range.print_value_only && format != Format::Simple && !format.is_kubernetes() {
+        if self.range.print_value_only && format != OutputFormat::Simple && !format.is_kubernetes()
+        {
             return Err(Error::usage("print-value-only is only for `--write-out=simple`"));
         }
-        if self.range.keys_only && format == Format::Raw {
+        if self.range.keys_only && format == OutputFormat::Raw {
             return Err(Error::usage(
                 "--keys-only cannot be used with -w raw, which prints only values",
             ));
@@ -119,8 +120,8 @@ impl GetArgs {
     fn show(
         &self,
         response: &RangeResponse,
-        session: &Session,
-        context: &mut Context,
+        session: &CtlSession,
+        context: &mut CtlContext,
     ) -> Result<bool, Error> {
         if self.range.count_only {
             let header = response.header.as_ref();
@@ -134,8 +135,8 @@ impl GetArgs {
             Some(printer) => printer
                 .write_pairs::<Error>(response.kvs.iter().cloned().map(Ok), &mut context.out)?,
             // The count includes the keys that a revision filter left out, and is not a record.
-            None if session.output.format == Format::Ndjson && response.kvs.is_empty() => {}
-            None if session.output.format == Format::Yaml => {
+            None if session.output.format == OutputFormat::Ndjson && response.kvs.is_empty() => {}
+            None if session.output.format == OutputFormat::Yaml => {
                 let out = &mut context.out;
                 let header = response.header.as_ref();
                 let mut writer = RangeWriter::begin(self.output(session.output), header, out)?;
@@ -148,7 +149,7 @@ impl GetArgs {
     }
 
     /// Explains an empty result to a person. A script gets no message, as with etcdctl.
-    fn note_empty(&self, context: &Context) {
+    fn note_empty(&self, context: &CtlContext) {
         if context.behavior.warns && context.out.is_terminal() {
             if let [start, end, ..] = &self.args[..] {
                 return get_hints::empty_range(start.as_encoded_bytes(), end.as_encoded_bytes());
@@ -160,7 +161,7 @@ impl GetArgs {
     }
 }
 
-pub(crate) fn run(args: &GetArgs, context: &mut Context) -> Result<(), Error> {
+pub(crate) fn run(args: &GetArgs, context: &mut CtlContext) -> Result<(), Error> {
     if let [start, end, ..] = &args.args[..]
         && context.behavior.warns
     {
@@ -177,7 +178,7 @@ pub(crate) fn run(args: &GetArgs, context: &mut Context) -> Result<(), Error> {
 }
 
 /// Prints the keys, and returns whether any was found.
-fn read(args: &GetArgs, context: &mut Context) -> Result<bool, Error> {
+fn read(args: &GetArgs, context: &mut CtlContext) -> Result<bool, Error> {
     let selector = args.keys.selector(&args.args, args.range.prefix, args.range.from_key)?;
     let request = args.request()?;
     let setup = context.configure()?;
@@ -201,16 +202,16 @@ fn read(args: &GetArgs, context: &mut Context) -> Result<bool, Error> {
 fn read_compat(
     args: &GetArgs,
     request: RangeRequest,
-    session: &Session,
-    context: &mut Context,
+    session: &CtlSession,
+    context: &mut CtlContext,
 ) -> Result<bool, Error> {
     let client = session.client_with_deadline(context.deadline());
     let response = if args.stream {
         session.block_on(stream(&client, &request)).map_err(|error| Error::from(&error))?
     } else {
-        session.run_logged(Rpc::RANGE, client.range(request))?
+        session.run_logged(RpcName::RANGE, client.range(request))?
     };
-    if args.range.count_only && session.output.format != Format::Fields {
+    if args.range.count_only && session.output.format != OutputFormat::Fields {
         return Err(Error::usage("--count-only is only for `--write-out=fields`"));
     }
     args.check_format(session.output)?;
@@ -221,9 +222,9 @@ fn read_compat(
 fn read_native(
     args: &GetArgs,
     request: RangeRequest,
-    selector: Option<Selector>,
-    session: &Session,
-    context: &mut Context,
+    selector: Option<KeySelector>,
+    session: &CtlSession,
+    context: &mut CtlContext,
 ) -> Result<bool, Error> {
     args.check_format(session.output)?;
     let output = args.output(session.output);

@@ -1,7 +1,7 @@
 //! `grep`: searches the keys and values of a cluster.
 
-use crate::cmd::analysis::{Filter, GREP_HELP, GrepFlags, SummaryFormat};
-use crate::cmd::ctl::session::{Context, verdict};
+use crate::cmd::analysis::{FilterStage, GREP_HELP, GrepFlags, SummaryFormat};
+use crate::cmd::ctl::session::{CtlContext, verdict};
 use crate::cmd::{Error, Exit, formats};
 
 #[derive(Debug, clap::Args)]
@@ -17,15 +17,15 @@ pub(crate) struct GrepArgs {
     flags: GrepFlags,
 }
 
-pub(in crate::cmd::ctl) fn run(args: &GrepArgs, context: &mut Context) -> Result<(), Error> {
+pub(in crate::cmd::ctl) fn run(args: &GrepArgs, context: &mut CtlContext) -> Result<(), Error> {
     verdict(search(&args.flags, context))
 }
 
-fn search(flags: &GrepFlags, context: &mut Context) -> Result<Exit, Error> {
+fn search(flags: &GrepFlags, context: &mut CtlContext) -> Result<Exit, Error> {
     let (grep, _) = flags.prepare(0).map_err(Error::usage)?;
     let session = context.connect()?;
     let format = SummaryFormat::of(session.output.format);
     let source = session.source(&grep.selector, grep.revision)?;
-    grep.run(&source, Filter::AfterSource, format, &mut context.out)
+    grep.run(&source, FilterStage::AfterSource, format, &mut context.out)
         .map_err(|error| session.explain_read(error, &grep.selector))
 }

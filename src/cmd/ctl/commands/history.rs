@@ -2,9 +2,9 @@
 
 use crate::cmd::analysis::{HistoryFlags, HistoryView};
 use crate::cmd::ctl::long_replay::FOR_HISTORY;
-use crate::cmd::ctl::session::Context;
+use crate::cmd::ctl::session::CtlContext;
 use crate::cmd::{Error, formats};
-use crate::keys::analysis::{NO_PROGRESS, Source};
+use crate::keys::analysis::{KeySource, NO_PROGRESS};
 
 #[derive(Debug, clap::Args)]
 #[command(
@@ -19,7 +19,7 @@ pub(crate) struct HistoryArgs {
     flags: HistoryFlags,
 }
 
-pub(in crate::cmd::ctl) fn run(args: &HistoryArgs, context: &mut Context) -> Result<(), Error> {
+pub(in crate::cmd::ctl) fn run(args: &HistoryArgs, context: &mut CtlContext) -> Result<(), Error> {
     let (selector, _) = args.flags.selector(0).map_err(Error::usage)?;
     let session = context.connect()?;
     let style = &args.flags.style(&selector, &session.output).map_err(Error::usage)?;

@@ -9,22 +9,24 @@ use crate::cmd::analysis::{
     ChecksumArgs, SummaryFormat, count, escape, key_file_hint, misnamed_map,
 };
 use crate::cmd::ctl::bulk::{
-    Ask, Bulk, BulkArgs, IMPORT_EXPIRED, Interrupt, Kind, Report, Tally, UndoCommand,
-    check_deletions, explain, list_protected, list_skipped, name_permission, needs_force,
-    warn_about_unselected,
+    Ask, BulkArgs, BulkInterrupt, BulkKind, BulkReport, BulkRun, BulkTally, IMPORT_EXPIRED,
+    UndoCommand, check_deletions, explain, list_protected, list_skipped, name_permission,
+    needs_force, warn_about_unselected,
 };
 use crate::cmd::ctl::findings::Findings;
-use crate::cmd::ctl::session::{Context, Session};
+use crate::cmd::ctl::session::{CtlContext, CtlSession};
 use crate::cmd::output::{stderr, warn, write_stderr_line};
 use crate::cmd::selection::{
-    Keys, Positional, SelectorArgs, describe_empty_prefix, name_in_prompt,
+    CandidateKeys, Positional, SelectorArgs, describe_empty_prefix, name_in_prompt,
 };
 use crate::cmd::{Error, Exit, Progress, formats};
 use crate::format::input::{decompress, to_utf8};
-use crate::keys::analysis::Source;
+use crate::keys::analysis::KeySource;
 use crate::keys::key_file::export::ReadError;
 use crate::keys::key_file::seed::{KeyFile, Verify};
-use crate::ops::edit::{Action, Change, EditError, Goal, Import, Plan, Prune, Summary, Writer};
+use crate::ops::edit::{
+    EditAction, EditError, EditPlan, EditSummary, EditWriter, Goal, Import, KeyEdit, Prune,
+};
 use crate::pb::errors;
 
 /// How often a key is compared and written before the import gives up.
@@ -67,7 +69,7 @@ pub(crate) struct ImportArgs {
     args: Vec<OsString>,
 }
 
-pub(in crate::cmd::ctl) fn run(args: &ImportArgs, context: &mut Context) -> Result<(), Error> {
+pub(in crate::cmd::ctl) fn run(args: &ImportArgs, context: &mut CtlContext) -> Result<(), Error> {
     const USAGE: &str = "import takes one file, or its input on stdin";
     if args.args.len() > 1 && !args.selector.is_set() {
         return Err(Error::usage(USAGE));
@@ -105,7 +107,7 @@ pub(in crate::cmd::ctl) fn run(args: &ImportArgs, context: &mut Context) -> Resu
     result.map_err(|failure| name_permission(failure, &needed))
 }
 
-fn read(args: &ImportArgs, path: Option<&OsStr>, session: &Session) -> Result<KeyFile, Error> {
+fn read(args: &ImportArgs, path: Option<&OsStr>, session: &CtlSession) -> Result<KeyFile, Error> {
     let _progress = Progress::start(session.mode, "reading");
     let file = open(path, args.checksum.verify(Verify::Always))
         .map_err(|error| rejected(path, &error.to_string(), key_file_hint(&error)))?;
@@ -132,14 +134,14 @@ fn prune(
     args: &ImportArgs,
     import: Import<'_>,
     path: Option<&OsStr>,
-    session: &Session,
-    context: &mut Context,
+    session: &CtlSession,
+    context: &mut CtlContext,
 ) -> Result<(), Error> {
     let selector = import.selector;
     let cluster = session.source(selector, 0)?;
     let undo = UndoCommand::new(selector, &args.selector.objects, context);
-    let mut bulk = Bulk::new(&args.bulk, session, selector, cluster.revision(), undo)?;
-    bulk.kind = Kind::Import;
+    let mut bulk = BulkRun::new(&args.bulk, session, selector, cluster.revision(), undo)?;
+    bulk.kind = BulkKind::Import;
     bulk.force = args.force;
     bulk.reads_stdin = path.is_none();
     bulk.leases = Some(import.file);
@@ -148,7 +150,7 @@ fn prune(
         import.plan_prune(&cluster, bulk.review(), &|done, total| progress.update(done, total));
     drop(progress);
     let Prune { plan, coverage } = plan.map_err(|error| bulk.explain(error))?;
-    let keys = [Keys::Live(import.file), Keys::Live(&cluster)];
+    let keys = [CandidateKeys::Live(import.file), CandidateKeys::Live(&cluster)];
     let mut findings = Findings::of_selection(args.selector.patterns.check(selector, &keys)?);
     if let Some(reason) = describe_empty_prefix(selector, "--prune") {
         findings.refuse(needs_force(reason));
@@ -173,8 +175,8 @@ fn merge(
     args: &ImportArgs,
     import: Import<'_>,
     path: Option<&OsStr>,
-    session: &Session,
-    context: &mut Context,
+    session: &CtlSession,
+    context: &mut CtlContext,
 ) -> Result<(), Error> {
     // The selection can be far wider than the file, and than the user's permissions.
     let cover = import.cover(&session.client_with_timeout(), &session.runtime);
@@ -185,15 +187,16 @@ fn merge(
     };
     let undo = UndoCommand::new(&cover, &args.selector.objects, context);
     let out = &mut context.out;
-    let mut bulk = Bulk::new(&args.bulk, session, &cover, resumed_at.unwrap_or(0), undo)?;
-    bulk.kind = Kind::Import;
+    let mut bulk = BulkRun::new(&args.bulk, session, &cover, resumed_at.unwrap_or(0), undo)?;
+    bulk.kind = BulkKind::Import;
     bulk.reads_stdin = path.is_none();
     bulk.leases = Some(import.file);
     let progress = Progress::start(session.mode, "comparing");
     let plan = import.plan(bulk.review(), &|done, total| progress.update(done, total));
     drop(progress);
     let plan = plan.map_err(|error| bulk.explain(error))?;
-    let mistakes = args.selector.patterns.check(import.selector, &[Keys::Live(import.file)])?;
+    let mistakes =
+        args.selector.patterns.check(import.selector, &[CandidateKeys::Live(import.file)])?;
     let mut findings = Findings::of_selection(mistakes);
     let selected = plan.summary.written() + plan.summary.skipped() + plan.summary.unchanged;
     let unselected = import.file.key_count().saturating_sub(selected);
@@ -207,23 +210,23 @@ fn merge(
         )));
     }
     bulk.decide(&format!("Import {}", name(path)), &plan, Ask::IfRisky, findings)?;
-    let mut summary = Summary::default();
+    let mut summary = EditSummary::default();
     if !args.bulk.dry_run {
         let total = Some(plan.summary.written());
         let earlier_runs = bulk.earlier_runs(&plan, Goal::Puts);
-        let interrupt = Interrupt::listen(session)?;
+        let interrupt = BulkInterrupt::listen(session)?;
         let mut writer = bulk.writer(&interrupt);
         let result = write(import, plan, &bulk, &interrupt, &mut writer, &mut summary);
-        let tally = Tally { done: summary.written(), total };
+        let tally = BulkTally { done: summary.written(), total };
         bulk.ending(&interrupt, &writer, &earlier_runs, resumed_at, tally)
             .report(result, || {
-                Ok(Report::finished("Imported", &summary, None).write(bulk.format, out)?)
+                Ok(BulkReport::finished("Imported", &summary, None).write(bulk.format, out)?)
             })?;
     } else if bulk.format == SummaryFormat::Text && !args.bulk.values {
         // Scripts expect only the summary line on stdout.
         bulk.dry_run(&plan, None).write_changes(&mut BufWriter::new(stderr()))?;
         summary = plan.summary;
-        Report::finished("Dry run", &summary, None).write(bulk.format, out)?;
+        BulkReport::finished("Dry run", &summary, None).write(bulk.format, out)?;
     } else {
         bulk.dry_run(&plan, None).write(bulk.format, out)?;
         summary = plan.summary;
@@ -238,7 +241,7 @@ fn merge(
 }
 
 /// Returns whether neither the file nor the cluster has a selected key, as with a mistyped prefix.
-fn matches_nothing(import: Import<'_>, session: &Session) -> Result<bool, Error> {
+fn matches_nothing(import: Import<'_>, session: &CtlSession) -> Result<bool, Error> {
     let selector = import.selector;
     if !import.file.is_empty_in(selector)? {
         return Ok(false);
@@ -254,15 +257,15 @@ fn matches_nothing(import: Import<'_>, session: &Session) -> Result<bool, Error>
 /// Applies a plan. A key that changed since it was read is compared and reviewed again.
 fn write(
     import: Import<'_>,
-    mut plan: Plan,
-    bulk: &Bulk<'_>,
-    interrupt: &Interrupt<'_>,
-    writer: &mut Writer<'_>,
-    summary: &mut Summary,
+    mut plan: EditPlan,
+    bulk: &BulkRun<'_>,
+    interrupt: &BulkInterrupt<'_>,
+    writer: &mut EditWriter<'_>,
+    summary: &mut EditSummary,
 ) -> Result<(), Error> {
     let explain = |error| bulk.explain(error);
     for _ in 0..MAX_ATTEMPTS {
-        let mut rejected = Plan::default();
+        let mut rejected = EditPlan::default();
         bulk.apply(interrupt, writer, &plan, summary, Some(&mut rejected))?;
         if rejected.len() == 0 {
             return Ok(());
@@ -297,14 +300,14 @@ fn rejected(path: Option<&OsStr>, reason: &str, hint: &str) -> Error {
     Error::with(Exit::InvalidInput, format!("{name}: {reason}; nothing was imported")).hint(hint)
 }
 
-fn report_skipped(summary: &Summary, file: &KeyFile) -> Result<(), Error> {
+fn report_skipped(summary: &EditSummary, file: &KeyFile) -> Result<(), Error> {
     let list = |action, total| {
-        let names = list_skipped(summary, &[action], total, |change: &Change| escape(&change.key));
+        let names = list_skipped(summary, &[action], total, |change: &KeyEdit| escape(&change.key));
         (count(total, "key"), names)
     };
     let mut errors = Vec::from_iter(list_protected(summary));
     if summary.expired > 0 {
-        let (keys, names) = list(Action::Expired, summary.expired);
+        let (keys, names) = list(EditAction::Expired, summary.expired);
         let reason = match file {
             KeyFile::Get(_) => "is not in the cluster",
             _ => "ended before the export",
@@ -313,7 +316,7 @@ fn report_skipped(summary: &Summary, file: &KeyFile) -> Result<(), Error> {
         errors.push(Diagnostic::new(text).hint(IMPORT_EXPIRED));
     }
     if summary.conflicts > 0 {
-        let (keys, names) = list(Action::Exists, summary.conflicts);
+        let (keys, names) = list(EditAction::Exists, summary.conflicts);
         errors.push(
             Diagnostic::new(format!(
                 "skipped {keys} with another value or lease in the cluster:{names}"

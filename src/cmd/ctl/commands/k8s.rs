@@ -4,9 +4,9 @@ use std::io::Write;
 
 use crate::cmd::analysis::check_revision;
 use crate::cmd::analysis::k8s::{
-    AuditFlags, DecodeArgs, EncodeArgs, ManifestFlags, Selected, Task, TaskError,
+    AuditFlags, DecodeArgs, EncodeArgs, KubernetesTask, ManifestFlags, Selected, TaskError,
 };
-use crate::cmd::ctl::session::Context;
+use crate::cmd::ctl::session::CtlContext;
 use crate::cmd::{Error, Exit, formats};
 
 #[derive(Debug, clap::Args)]
@@ -51,7 +51,7 @@ enum Command {
     Encode(EncodeArgs),
 }
 
-pub(in crate::cmd::ctl) fn run(args: &K8sArgs, context: &mut Context) -> Result<(), Error> {
+pub(in crate::cmd::ctl) fn run(args: &K8sArgs, context: &mut CtlContext) -> Result<(), Error> {
     let exit = match &args.command {
         Command::Manifests(flags) => read(flags, context)?,
         Command::Audit(flags) => read(flags, context)?,
@@ -62,7 +62,7 @@ pub(in crate::cmd::ctl) fn run(args: &K8sArgs, context: &mut Context) -> Result<
     if exit == Exit::Success { Ok(()) } else { Err(Error::reported(exit)) }
 }
 
-fn read(task: &dyn Task, context: &mut Context) -> Result<Exit, Error> {
+fn read(task: &dyn KubernetesTask, context: &mut CtlContext) -> Result<Exit, Error> {
     let Selected { selector, rev, args } = task.selected();
     let (selector, _) = selector.with_inputs(args, 0).map_err(Error::usage)?;
     let revision = check_revision(*rev).map_err(Error::usage)?;

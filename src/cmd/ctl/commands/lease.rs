@@ -11,10 +11,10 @@ use crate::base::diagnostic::Diagnostic;
 use crate::base::go;
 use crate::client::{Client, KeepAliveError};
 use crate::cmd::ctl::progress_output::ProgressOutput;
-use crate::cmd::ctl::session::{Context, Rpc, Session};
+use crate::cmd::ctl::session::{CtlContext, CtlSession, RpcName};
 use crate::cmd::output::fields::lease_hex;
 use crate::cmd::output::lease::TimeToLive;
-use crate::cmd::output::{Format, write_stderr_line};
+use crate::cmd::output::{OutputFormat, write_stderr_line};
 use crate::cmd::parser::{NATIVE_ONLY, compat_usage};
 use crate::cmd::period::{TTL_HINT, parse_seconds};
 use crate::cmd::{Error, Exit, Mode, formats};
@@ -110,7 +110,7 @@ pub(crate) struct KeepAliveArgs {
     pub args: Vec<OsString>,
 }
 
-pub(crate) fn run(args: &Lease, context: &mut Context) -> Result<(), Error> {
+pub(crate) fn run(args: &Lease, context: &mut CtlContext) -> Result<(), Error> {
     match &args.command {
         LeaseCommand::Grant(args) => grant(args, context),
         LeaseCommand::Revoke(args) => revoke::run(&args.args, context),
@@ -170,7 +170,7 @@ fn parse_chosen_id(text: &OsString) -> Result<i64, Error> {
     })
 }
 
-fn grant(args: &GrantArgs, context: &mut Context) -> Result<(), Error> {
+fn grant(args: &GrantArgs, context: &mut CtlContext) -> Result<(), Error> {
     let [ttl] = &args.args[..] else {
         return Err(Error::usage("lease grant command needs TTL argument"));
     };
@@ -179,7 +179,7 @@ fn grant(args: &GrantArgs, context: &mut Context) -> Result<(), Error> {
     let session = context.connect()?;
     let client = session.client_with_deadline(context.deadline());
     let reply =
-        session.run_logged(Rpc::LEASE_GRANT, client.lease_grant(LeaseGrantRequest { ttl, id }));
+        session.run_logged(RpcName::LEASE_GRANT, client.lease_grant(LeaseGrantRequest { ttl, id }));
     let response = reply.map_err(|failure| failure.under("failed to grant lease"))?;
     context.show(&session.output, &response)
 }
@@ -187,7 +187,7 @@ fn grant(args: &GrantArgs, context: &mut Context) -> Result<(), Error> {
 /// Runs `ttl`. Its argument is always a key, even if it looks like a lease ID, as `db` does.
 pub(crate) fn time_to_live_of_key(
     args: &TimetoliveArgs,
-    context: &mut Context,
+    context: &mut CtlContext,
 ) -> Result<(), Error> {
     let key = id_of(&args.args, "ttl takes one key")?;
     let session = context.connect()?;
@@ -199,16 +199,16 @@ pub(crate) fn time_to_live_of_key(
     context.show(&session.output, &TimeToLive { response, keys: args.keys })
 }
 
-fn read_lease(id: i64, keys: bool, session: &Session) -> Result<LeaseTimeToLiveResponse, Error> {
+fn read_lease(id: i64, keys: bool, session: &CtlSession) -> Result<LeaseTimeToLiveResponse, Error> {
     let request = LeaseTimeToLiveRequest { id, keys };
     let client = session.client_with_timeout();
-    let reply = session.run_current(Rpc::LEASE_TIME_TO_LIVE, &client, async |member| {
+    let reply = session.run_current(RpcName::LEASE_TIME_TO_LIVE, &client, async |member| {
         member.lease_time_to_live(request).await
     });
     reply.map_err(|failure| failure.with_exit(Exit::BadConnection))
 }
 
-fn time_to_live(args: &TimetoliveArgs, context: &mut Context) -> Result<(), Error> {
+fn time_to_live(args: &TimetoliveArgs, context: &mut CtlContext) -> Result<(), Error> {
     let word = id_of(&args.args, "lease timetolive command needs lease ID as argument")?;
     let session = context.connect()?;
     // etcdctl parses the ID after it connects, which decides the error that is reported.
@@ -226,14 +226,14 @@ fn time_to_live(args: &TimetoliveArgs, context: &mut Context) -> Result<(), Erro
 }
 
 /// A key such as `1001` is also a valid ID, of a lease that would seem to have expired.
-fn warn_if_leased_key(word: &[u8], session: &Session) {
+fn warn_if_leased_key(word: &[u8], session: &CtlSession) {
     let Ok(lease) = lease_of_key(word, session) else { return };
     let text = format!("{} was read as a lease ID, but is also a key", go::flags::quoted(word));
     let hint = format!("for that key, pass its lease {}", lease_hex(lease));
     write_stderr_line(Diagnostic::warning(text).hint(hint));
 }
 
-fn lease_of_key(key: &[u8], session: &Session) -> Result<i64, Error> {
+fn lease_of_key(key: &[u8], session: &CtlSession) -> Result<i64, Error> {
     find_lease_of_key(key, session)?.ok_or_else(|| {
         let name = go::flags::quoted(key);
         Error::usage(format!("bad lease ID arg {name}, expecting ID in Hex or an existing key"))
@@ -242,7 +242,7 @@ fn lease_of_key(key: &[u8], session: &Session) -> Result<i64, Error> {
 }
 
 /// Returns `None` if the key does not exist, and fails if it has no lease.
-fn find_lease_of_key(key: &[u8], session: &Session) -> Result<Option<i64>, Error> {
+fn find_lease_of_key(key: &[u8], session: &CtlSession) -> Result<Option<i64>, Error> {
     // A read of only the key would omit the lease in etcd 3.7.
     let request = RangeRequest::new(key);
     let name = go::flags::quoted(key);
@@ -256,16 +256,16 @@ fn find_lease_of_key(key: &[u8], session: &Session) -> Result<Option<i64>, Error
     }
 }
 
-fn list(context: &mut Context) -> Result<(), Error> {
+fn list(context: &mut CtlContext) -> Result<(), Error> {
     let session = context.connect()?;
     let client = session.client_with_timeout();
     let response = session
-        .run_current(Rpc::LEASE_LEASES, &client, Client::lease_leases)
+        .run_current(RpcName::LEASE_LEASES, &client, Client::lease_leases)
         .map_err(|failure| failure.with_exit(Exit::BadConnection))?;
     context.show(&session.output, &response)
 }
 
-fn keep_alive(args: &KeepAliveArgs, context: &mut Context) -> Result<(), Error> {
+fn keep_alive(args: &KeepAliveArgs, context: &mut CtlContext) -> Result<(), Error> {
     // Here, etcdctl checks the arguments before it connects.
     let id = parse_id(&id_of(&args.args, "lease keep-alive command needs lease ID as argument")?)?;
     let session = context.connect()?;
@@ -298,7 +298,7 @@ fn keep_alive(args: &KeepAliveArgs, context: &mut Context) -> Result<(), Error> 
                 Err(_) => break,
             }
         }
-        if session.output.format == Format::Simple {
+        if session.output.format == OutputFormat::Simple {
             writeln!(context.out, "lease {} expired or revoked.", lease_hex(id))?;
         }
         Ok(())

@@ -19,7 +19,7 @@ use crate::cmd::ctl::args::{Stop, TTL, grant_and_listen, recipe_failure, report_
 use crate::cmd::ctl::effect::Effect;
 use crate::cmd::ctl::exec;
 use crate::cmd::ctl::log::Field;
-use crate::cmd::ctl::session::{Context, Rpc, Session};
+use crate::cmd::ctl::session::{CtlContext, CtlSession, RpcName};
 use crate::cmd::output::warn;
 use crate::cmd::parser::{NATIVE_ONLY, runs_program};
 use crate::cmd::{Error, Exit, Mode, formats};
@@ -77,7 +77,7 @@ impl LockArgs {
     }
 }
 
-pub(crate) fn run(args: &LockArgs, context: &mut Context) -> Result<(), Error> {
+pub(crate) fn run(args: &LockArgs, context: &mut CtlContext) -> Result<(), Error> {
     let Some((name, command)) = args.args.split_first() else {
         return Err(Error::usage(
             "lock takes a lock name argument and an optional command to execute",
@@ -100,8 +100,8 @@ pub(crate) fn run(args: &LockArgs, context: &mut Context) -> Result<(), Error> {
 async fn hold(
     args: &LockArgs,
     command: &[OsString],
-    session: &Session,
-    context: &mut Context,
+    session: &CtlSession,
+    context: &mut CtlContext,
 ) -> Result<(), Error> {
     // With `--wait 0s`, the requests still get the command timeout.
     let time = |wait: GoDuration| if wait.0 == 0 { session.timeout() } else { wait.wait() };
@@ -161,8 +161,8 @@ async fn with_lease(
     command: &[OsString],
     lease: &Lease,
     stop: &mut Stop,
-    session: &Session,
-    context: &mut Context,
+    session: &CtlSession,
+    context: &mut CtlContext,
 ) -> Result<(), Error> {
     let name = args.args[0].as_bytes();
     let mut mutex = Mutex::new(lease, name);
@@ -220,7 +220,7 @@ async fn with_lease(
         };
     }
     let request = RangeRequest::new(key);
-    let own = session.run_logged_async(Rpc::RANGE, session.client.range(request)).await?;
+    let own = session.run_logged_async(RpcName::RANGE, session.client.range(request)).await?;
     if own.kvs.is_empty() {
         return Err(Error::new("lock lost on init"));
     }
@@ -244,7 +244,7 @@ async fn run_watching(
     command: &[OsString],
     variables: &[(&'static str, OsString)],
     lease: &Lease,
-    session: &Session,
+    session: &CtlSession,
 ) -> Result<(), exec::Ended> {
     let mut running = std::pin::pin!(exec::run_in_background(command, variables, true));
     tokio::select! {
@@ -265,12 +265,12 @@ async fn limit(by: Option<Instant>) -> Instant {
     Instant::now()
 }
 
-async fn unlock(mutex: &mut Mutex, session: &Session) -> Result<(), Error> {
+async fn unlock(mutex: &mut Mutex, session: &CtlSession) -> Result<(), Error> {
     mutex.unlock().await.map(|_| ()).map_err(|error| recipe_failure(&error, session))
 }
 
 /// Builds the error for an expired `--wait`. It is a conflict only if the holder can be identified.
-async fn timeout_failure(args: &LockArgs, over: Instant, session: &Session) -> Error {
+async fn timeout_failure(args: &LockArgs, over: Instant, session: &CtlSession) -> Error {
     let text = format!("not locked within {}", args.wait.unwrap_or_default());
     match list::holder(
         args.args[0].as_bytes(),

@@ -1,7 +1,7 @@
 //! `ls`: lists one level of keys.
 
 use crate::cmd::analysis::LsFlags;
-use crate::cmd::ctl::session::Context;
+use crate::cmd::ctl::session::CtlContext;
 use crate::cmd::{Error, formats};
 
 #[derive(Debug, clap::Args)]
@@ -17,7 +17,7 @@ pub(crate) struct LsArgs {
     flags: LsFlags,
 }
 
-pub(crate) fn run(LsArgs { flags }: &LsArgs, context: &mut Context) -> Result<(), Error> {
+pub(crate) fn run(LsArgs { flags }: &LsArgs, context: &mut CtlContext) -> Result<(), Error> {
     let (ls, _) = flags.prepare(0).map_err(Error::usage)?;
     let session = context.connect()?;
     let source = session.source(&ls.selector, ls.revision)?;

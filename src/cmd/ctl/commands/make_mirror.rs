@@ -16,7 +16,7 @@ use crate::client::choice::revision_read;
 use crate::client::members::same_address;
 use crate::client::{self, Client, Identity, Tls, WatchError};
 use crate::cmd::ctl::progress_output::ProgressOutput;
-use crate::cmd::ctl::session::{Context, Rpc, Session, Setup, monitor_leader, runtime};
+use crate::cmd::ctl::session::{CtlContext, CtlSession, RpcName, Setup, monitor_leader, runtime};
 use crate::cmd::output::{warn, write_note};
 use crate::cmd::workload::CONTAINER_HINT;
 use crate::cmd::{Error, Exit, Mode, formats};
@@ -80,7 +80,7 @@ const COPY_AGAIN: &str = "run the mirror without --rev to copy all keys again; f
 /// The `--rev` that resumes the mirror, or 0. It is static, because a termination hook reads it.
 static RESUME_REVISION: AtomicI64 = AtomicI64::new(0);
 
-pub(crate) fn run(args: &MirrorArgs, context: &mut Context) -> Result<(), Error> {
+pub(crate) fn run(args: &MirrorArgs, context: &mut CtlContext) -> Result<(), Error> {
     let [destination] = &args.args[..] else {
         let hint =
             (args.args.len() > 1).then_some("separate the destination's endpoints with commas");
@@ -185,7 +185,7 @@ fn note_resume_revision() {
 }
 
 /// etcd accepts a watch at a future revision, and sends none of the changes before it.
-async fn check_start_revision(args: &MirrorArgs, source: &Session) -> Result<(), Error> {
+async fn check_start_revision(args: &MirrorArgs, source: &CtlSession) -> Result<(), Error> {
     if args.rev <= 1 {
         return Ok(());
     }
@@ -206,8 +206,8 @@ async fn check_start_revision(args: &MirrorArgs, source: &Session) -> Result<(),
 /// Refuses a mirror whose copies would be new changes in its own source.
 async fn check_destination(
     options: &MirrorOptions<'_>,
-    source: &Session,
-    destination: &Session,
+    source: &CtlSession,
+    destination: &CtlSession,
 ) -> Result<(), Error> {
     if !options.destination_prefix.starts_with(options.prefix) {
         return Ok(());
@@ -275,7 +275,7 @@ async fn are_twins(one: &Client, other: &Client) -> bool {
 }
 
 /// Returns the destination's credentials, prompting for a missing password.
-fn identity(args: &MirrorArgs, context: &mut Context) -> Result<Identity, Error> {
+fn identity(args: &MirrorArgs, context: &mut CtlContext) -> Result<Identity, Error> {
     if args.dest_user.is_empty() {
         return Ok(Identity::None);
     }
@@ -299,21 +299,21 @@ fn destination_prefix(args: &MirrorArgs, mode: Mode) -> &[u8] {
     args.dest_prefix.as_bytes()
 }
 
-fn explain(error: MirrorError, source: &Session, destination: &Session) -> Error {
+fn explain(error: MirrorError, source: &CtlSession, destination: &CtlSession) -> Error {
     let native = source.mode == Mode::Native;
     match error {
         MirrorError::Read(error @ client::Error::Login(_)) => {
-            source.failed(Rpc::AUTHENTICATE, &error).with_exit(Exit::BadConnection)
+            source.failed(RpcName::AUTHENTICATE, &error).with_exit(Exit::BadConnection)
         }
         // The usual hint leads to `--rev`, which would skip the rest of the initial copy.
         MirrorError::Read(error) if error.is(errors::COMPACTED) => {
-            source.failed(Rpc::RANGE, &error).without_hints()
+            source.failed(RpcName::RANGE, &error).without_hints()
         }
-        MirrorError::Read(error) => source.failed(Rpc::RANGE, &error),
+        MirrorError::Read(error) => source.failed(RpcName::RANGE, &error),
         MirrorError::Watch(error @ WatchError::Compacted { .. }) => {
             Error::new(error).with_compat_text(errors::COMPACTED.to_owned())
         }
-        MirrorError::Watch(WatchError::Failed(error)) => source.failed(Rpc::WATCH, &error),
+        MirrorError::Watch(WatchError::Failed(error)) => source.failed(RpcName::WATCH, &error),
         MirrorError::Watch(error) => Error::new(error),
         MirrorError::Put { key, value_size, source: error }
             if native && error.is_request_too_large() =>
@@ -328,14 +328,14 @@ fn explain(error: MirrorError, source: &Session, destination: &Session) -> Error
             Error::new(error).hint(format!("key {key} has a value of {value_size} bytes; {advice}"))
         }
         MirrorError::Put { source: error, .. } => {
-            destination_failure(Rpc::PUT, &error, destination)
+            destination_failure(RpcName::PUT, &error, destination)
         }
-        MirrorError::Txn(error) => destination_failure(Rpc::TXN, &error, destination),
+        MirrorError::Txn(error) => destination_failure(RpcName::TXN, &error, destination),
     }
 }
 
 /// Converts an error of the destination. Its hints name the `--dest-` flags.
-fn destination_failure(rpc: Rpc, error: &client::Error, destination: &Session) -> Error {
+fn destination_failure(rpc: RpcName, error: &client::Error, destination: &CtlSession) -> Error {
     const FLAGS: [(&str, &str); 5] = [
         ("--cacert", "--dest-cacert"),
         ("--cert", "--dest-cert"),

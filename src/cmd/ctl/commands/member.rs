@@ -17,13 +17,13 @@ use crate::base::go::flags::{GoDuration, quoted};
 use crate::client::choice::is_proxy_list;
 use crate::client::{self, Client, reconfigure};
 use crate::cmd::ctl::catch_up::reject_placeholder;
-use crate::cmd::ctl::session::{Context, MemberRef, Rpc, Session};
-use crate::cmd::output::member::Changed;
-use crate::cmd::output::{Format, single_line, warn};
+use crate::cmd::ctl::session::{CtlContext, CtlSession, MemberRef, RpcName};
+use crate::cmd::output::member::ChangedMember;
+use crate::cmd::output::{OutputFormat, single_line, warn};
 use crate::cmd::parser::NATIVE_ONLY;
 use crate::cmd::{Error, Exit, Mode, formats};
 use crate::maintain::PeerUrl;
-use crate::ops::membership::{Proposal, await_learner};
+use crate::ops::membership::{ProposedChange, await_learner};
 use crate::ops::survey::{Census, is_from_only_voter};
 use crate::pb::errors;
 use crate::pb::etcdserverpb::{
@@ -158,7 +158,7 @@ pub(crate) struct ListArgs {
     pub args: Vec<OsString>,
 }
 
-pub(crate) fn run(args: &Member, context: &mut Context) -> Result<(), Error> {
+pub(crate) fn run(args: &Member, context: &mut CtlContext) -> Result<(), Error> {
     match &args.command {
         MemberCommand::Add(args) => add(args, context),
         MemberCommand::Remove(args) => remove(args, context),
@@ -193,7 +193,7 @@ fn check_urls(urls: &[String]) -> Result<(), Error> {
     urls.iter().try_for_each(check).map_err(Error::new)
 }
 
-fn add(args: &AddArgs, context: &mut Context) -> Result<(), Error> {
+fn add(args: &AddArgs, context: &mut CtlContext) -> Result<(), Error> {
     let name = match &args.args[..] {
         [] => return Err(Error::usage("member name not provided")),
         [name] => name,
@@ -208,15 +208,15 @@ fn add(args: &AddArgs, context: &mut Context) -> Result<(), Error> {
         }
     };
     let peer_ur_ls = split_urls(&args.peer_urls)?;
-    let change = Change::new(Rpc::MEMBER_ADD, "added", args.wait)?;
+    let change = Change::new(RpcName::MEMBER_ADD, "added", args.wait)?;
     let setup = context.configure()?;
     let session = setup.connect(&setup.globals.endpoints)?;
     reject_placeholder(&session)?;
     check_urls(&peer_ur_ls)?;
     let proposal = if args.learner {
-        Proposal::AddLearner(&peer_ur_ls)
+        ProposedChange::AddLearner(&peer_ur_ls)
     } else {
-        Proposal::AddVoter(&peer_ur_ls)
+        ProposedChange::AddVoter(&peer_ur_ls)
     };
     let checked = args.checks.run(proposal, change.deadline(), &session, context)?;
     let ControlFlow::Continue(skipped) = checked else { return Ok(()) };
@@ -233,7 +233,7 @@ fn add(args: &AddArgs, context: &mut Context) -> Result<(), Error> {
         })?;
     skipped.report();
     context.show(&session.output, &response)?;
-    if session.output.format == Format::Simple {
+    if session.output.format == OutputFormat::Simple {
         let added = response.member.unwrap_or_default().id;
         let name = String::from_utf8_lossy(name.as_bytes());
         let mut cluster = Vec::new();
@@ -253,14 +253,15 @@ fn add(args: &AddArgs, context: &mut Context) -> Result<(), Error> {
     Ok(())
 }
 
-fn remove(args: &MemberArgs, context: &mut Context) -> Result<(), Error> {
+fn remove(args: &MemberArgs, context: &mut CtlContext) -> Result<(), Error> {
     let member = member_of(&args.args, context.mode)?;
-    let change = Change::new(Rpc::MEMBER_REMOVE, "removed", args.wait)?;
+    let change = Change::new(RpcName::MEMBER_REMOVE, "removed", args.wait)?;
     let setup = context.configure()?;
     let session = setup.connect(&setup.globals.endpoints)?;
     reject_placeholder(&session)?;
     let id = member.resolve(&session, None)?;
-    let checked = args.checks.run(Proposal::Remove(id), change.deadline(), &session, context)?;
+    let checked =
+        args.checks.run(ProposedChange::Remove(id), change.deadline(), &session, context)?;
     let ControlFlow::Continue(skipped) = checked else { return Ok(()) };
     let send = async |client: &Client| client.member_remove(MemberRemoveRequest { id }).await;
     let response =
@@ -269,26 +270,27 @@ fn remove(args: &MemberArgs, context: &mut Context) -> Result<(), Error> {
             is_gone.then_some(MemberRemoveResponse { header, members })
         })?;
     skipped.report();
-    context.show(&session.output, &Changed { id, response })
+    context.show(&session.output, &ChangedMember { id, response })
 }
 
-fn update(args: &UpdateArgs, context: &mut Context) -> Result<(), Error> {
+fn update(args: &UpdateArgs, context: &mut CtlContext) -> Result<(), Error> {
     let member = member_of(&args.args, context.mode)?;
     let peer_ur_ls = split_urls(&args.peer_urls)?;
     let setup = context.configure()?;
     let session = setup.connect(&setup.globals.endpoints)?;
     check_urls(&peer_ur_ls)?;
     let id = member.resolve(&session, None)?;
-    let checked = args.checks.run(Proposal::Update(id, &peer_ur_ls), None, &session, context)?;
+    let checked =
+        args.checks.run(ProposedChange::Update(id, &peer_ur_ls), None, &session, context)?;
     let ControlFlow::Continue(skipped) = checked else { return Ok(()) };
     let client = session.client_with_deadline(context.deadline());
     let request = MemberUpdateRequest { id, peer_ur_ls };
-    let response = session.run_logged(Rpc::MEMBER_UPDATE, client.member_update(request))?;
+    let response = session.run_logged(RpcName::MEMBER_UPDATE, client.member_update(request))?;
     skipped.report();
-    context.show(&session.output, &Changed { id, response })
+    context.show(&session.output, &ChangedMember { id, response })
 }
 
-fn list(args: &ListArgs, context: &mut Context) -> Result<(), Error> {
+fn list(args: &ListArgs, context: &mut CtlContext) -> Result<(), Error> {
     // etcdctl's error names the value of another command's flag, which is always `l`.
     let shown = if context.mode == Mode::Native { &args.consistency } else { "l" };
     let linearizable = !serializable(&args.consistency, shown)?;
@@ -301,9 +303,9 @@ fn list(args: &ListArgs, context: &mut Context) -> Result<(), Error> {
         MemberListRequest { linearizable: linearizable && !session.behavior.checks_leader };
     let list = async |member: &Client| member.member_list(request).await;
     let (response, is_unconfirmed) = if linearizable {
-        session.run_current_or_local(Rpc::MEMBER_LIST, &client, list)?
+        session.run_current_or_local(RpcName::MEMBER_LIST, &client, list)?
     } else {
-        (session.run_logged(Rpc::MEMBER_LIST, list(&client))?, false)
+        (session.run_logged(RpcName::MEMBER_LIST, list(&client))?, false)
     };
     let response = if session.behavior.warns && is_proxy_list(&response.members) {
         list_behind_proxy(&session, linearizable).unwrap_or(response)
@@ -324,7 +326,7 @@ fn list(args: &ListArgs, context: &mut Context) -> Result<(), Error> {
 }
 
 /// Asks an endpoint that is a member. Warns if there is none.
-fn list_behind_proxy(session: &Session, linearizable: bool) -> Option<MemberListResponse> {
+fn list_behind_proxy(session: &CtlSession, linearizable: bool) -> Option<MemberListResponse> {
     let client = session.client_with_timeout();
     let list = session.block_on(client.real_member_list(MemberListRequest { linearizable }));
     list.inspect_err(|error| {
@@ -335,9 +337,9 @@ fn list_behind_proxy(session: &Session, linearizable: bool) -> Option<MemberList
     .ok()
 }
 
-fn promote(args: &PromoteArgs, context: &mut Context) -> Result<(), Error> {
+fn promote(args: &PromoteArgs, context: &mut CtlContext) -> Result<(), Error> {
     let member = member_of(&args.args, context.mode)?;
-    let change = Change::new(Rpc::MEMBER_PROMOTE, "promoted", args.wait)?;
+    let change = Change::new(RpcName::MEMBER_PROMOTE, "promoted", args.wait)?;
     let setup = context.configure()?;
     let session = setup.connect(&setup.globals.endpoints)?;
     reject_placeholder(&session)?;
@@ -354,7 +356,8 @@ fn promote(args: &PromoteArgs, context: &mut Context) -> Result<(), Error> {
         })?;
     }
     let id = member.resolve(&session, change.deadline())?;
-    let checked = args.checks.run(Proposal::Promote(id), change.deadline(), &session, context)?;
+    let checked =
+        args.checks.run(ProposedChange::Promote(id), change.deadline(), &session, context)?;
     let ControlFlow::Continue(skipped) = checked else { return Ok(()) };
     let send = async |client: &Client| match args.wait {
         Some(_) => reconfigure::promote(client, id).await,
@@ -366,19 +369,19 @@ fn promote(args: &PromoteArgs, context: &mut Context) -> Result<(), Error> {
             votes.then_some(MemberPromoteResponse { header, members })
         })?;
     skipped.report();
-    context.show(&session.output, &Changed { id, response })
+    context.show(&session.output, &ChangedMember { id, response })
 }
 
 /// A membership change, which `--wait` repeats.
 struct Change {
-    rpc: Rpc,
+    rpc: RpcName,
     /// The past participle for error messages.
     done: &'static str,
     wait: Option<(GoDuration, Instant)>,
 }
 
 impl Change {
-    fn new(rpc: Rpc, done: &'static str, wait: Option<GoDuration>) -> Result<Self, Error> {
+    fn new(rpc: RpcName, done: &'static str, wait: Option<GoDuration>) -> Result<Self, Error> {
         if wait.is_some_and(|wait| wait.0 < 0) {
             return Err(Error::usage("--wait cannot be negative"));
         }
@@ -392,8 +395,8 @@ impl Change {
     /// Sends the change. See [`reconfigure::retry`] for `applied`.
     fn run<T>(
         &self,
-        session: &Session,
-        context: &Context,
+        session: &CtlSession,
+        context: &CtlContext,
         send: impl AsyncFn(&Client) -> Result<T, client::Error>,
         applied: impl Fn(MemberListResponse) -> Option<T>,
     ) -> Result<T, Error> {

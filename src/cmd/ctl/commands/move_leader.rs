@@ -4,9 +4,9 @@ use std::ffi::OsString;
 use std::time::Instant;
 
 use crate::client::Client;
-use crate::client::choice::{Candidate, Standing};
+use crate::client::choice::{Candidate, EndpointStanding};
 use crate::client::members::Topology;
-use crate::cmd::ctl::session::{Context, MemberRef, Rpc, Session, runtime};
+use crate::cmd::ctl::session::{CtlContext, CtlSession, MemberRef, RpcName, runtime};
 use crate::cmd::output::Note;
 use crate::cmd::rpc_error::{NO_LEADER, suspects};
 use crate::cmd::{Error, Mode, formats};
@@ -28,7 +28,7 @@ pub(crate) struct MoveLeaderArgs {
     pub args: Vec<OsString>,
 }
 
-pub(crate) fn run(args: &MoveLeaderArgs, context: &mut Context) -> Result<(), Error> {
+pub(crate) fn run(args: &MoveLeaderArgs, context: &mut CtlContext) -> Result<(), Error> {
     let [target] = &args.args[..] else {
         let hint = "name the new leader, as in `ekctl move-leader NAME`; `ekctl status` lists the \
                     members and their roles";
@@ -37,7 +37,7 @@ pub(crate) fn run(args: &MoveLeaderArgs, context: &mut Context) -> Result<(), Er
     let target = MemberRef::parse(target, context.mode).map_err(Error::usage)?;
     let setup = context.configure()?;
     let endpoints = &setup.globals.endpoints;
-    // Unlike `Context::deadline`, this honors the environment variable in both modes.
+    // Unlike `CtlContext::deadline`, this honors the environment variable in both modes.
     let by = Instant::now() + setup.globals.command_timeout.wait();
     if setup.mode == Mode::Native {
         let session = setup.connect(endpoints)?;
@@ -52,7 +52,7 @@ pub(crate) fn run(args: &MoveLeaderArgs, context: &mut Context) -> Result<(), Er
         let session = setup.anonymous(std::slice::from_ref(endpoint), &runtime, "etcd-client")?;
         session.log_in()?;
         let client = session.client_with_deadline(by);
-        let status = session.run_logged(Rpc::STATUS, client.status())?;
+        let status = session.run_logged(RpcName::STATUS, client.status())?;
         let leader = status.leader;
         if status.header.unwrap_or_default().member_id != leader {
             continue;
@@ -62,25 +62,25 @@ pub(crate) fn run(args: &MoveLeaderArgs, context: &mut Context) -> Result<(), Er
     Err(Error::usage(format!("no leader endpoint given at [{}]", endpoints.join(" "))))
 }
 
-impl Context {
+impl CtlContext {
     /// Transfers leadership from `leader` to `target`. `client` must be connected to the leader.
     fn transfer_leadership(
         &mut self,
-        session: &Session,
+        session: &CtlSession,
         client: &Client,
         leader: u64,
         target: &MemberRef,
     ) -> Result<(), Error> {
         let target_id = target.resolve(session, None)?;
         let request = MoveLeaderRequest { target_id };
-        let message = &session.run_logged(Rpc::MOVE_LEADER, client.move_leader(request))?;
+        let message = &session.run_logged(RpcName::MOVE_LEADER, client.move_leader(request))?;
         let line = format!("Leadership transferred from {leader:x} to {target_id:x}");
         self.show(&session.output, &Note { line, message })
     }
 }
 
 /// Returns the leader's endpoint and ID. Tries the given endpoints, and then the member list.
-async fn find(session: &Session, by: Instant) -> Result<(String, u64), Error> {
+async fn find(session: &CtlSession, by: Instant) -> Result<(String, u64), Error> {
     let candidates = session.run_async(session.client_with_deadline(by).choose_member()).await?;
     let Some(current) = candidates.first().filter(|best| best.is_current()) else {
         return Err(no_current_member(session, &candidates));
@@ -112,29 +112,33 @@ async fn find(session: &Session, by: Instant) -> Result<(String, u64), Error> {
     })
 }
 
-fn no_current_member(session: &Session, candidates: &[Candidate]) -> Error {
+fn no_current_member(session: &CtlSession, candidates: &[Candidate]) -> Error {
     let list = session.globals.endpoints.join(" ");
     let is_leaderless = |each: &Candidate| {
-        matches!(each.standing, Standing::Leaderless) || each.view.leader == Some(0)
+        matches!(each.standing, EndpointStanding::Leaderless) || each.view.leader == Some(0)
     };
     if candidates.iter().any(is_leaderless) {
         return Error::new(format!("there is no leader at [{list}]")).hint(NO_LEADER);
     }
     let failures = candidates.iter().filter_map(|each| match &each.standing {
-        Standing::Unreachable(error) | Standing::Unconfirmed(error) => Some(error.to_string()),
-        Standing::Current | Standing::Learner => None,
+        EndpointStanding::Unreachable(error) | EndpointStanding::Unconfirmed(error) => {
+            Some(error.to_string())
+        }
+        EndpointStanding::Current | EndpointStanding::Learner => None,
         _ => each.doubt(),
     });
     match failures.collect::<Vec<_>>().join("; ") {
         failures if failures.is_empty() => {
             let has_learner =
-                candidates.iter().any(|each| matches!(each.standing, Standing::Learner));
+                candidates.iter().any(|each| matches!(each.standing, EndpointStanding::Learner));
             let hint = has_learner.then_some("a learner cannot list the members; use a voter");
             Error::usage(format!("no leader endpoint given at [{list}]")).hints(hint)
         }
         failures => {
             let cause = candidates.iter().find_map(|each| match &each.standing {
-                Standing::Unreachable(error) | Standing::Unconfirmed(error) => Some(error),
+                EndpointStanding::Unreachable(error) | EndpointStanding::Unconfirmed(error) => {
+                    Some(error)
+                }
                 _ => None,
             });
             Error::new(format!("none of the reachable endpoints is the leader ({failures})"))

@@ -12,7 +12,7 @@ use crate::client::{Client, Outcome};
 use crate::cmd::analysis::k8s::warn_of_defects;
 use crate::cmd::ctl::args::report_failed_revoke;
 use crate::cmd::ctl::conditional::{self, Condition};
-use crate::cmd::ctl::session::{Context, Rpc, Session};
+use crate::cmd::ctl::session::{CtlContext, CtlSession, RpcName};
 use crate::cmd::output::{write_note, write_stderr};
 use crate::cmd::parser::NATIVE_ONLY;
 use crate::cmd::{Error, ErrorKind, Mode, config, formats};
@@ -115,7 +115,7 @@ impl PutArgs {
     }
 }
 
-pub(crate) fn run(args: &PutArgs, context: &mut Context) -> Result<(), Error> {
+pub(crate) fn run(args: &PutArgs, context: &mut CtlContext) -> Result<(), Error> {
     let condition = args.condition()?;
     let ttl = args.ttl()?;
     if context.behavior.warns && args.reads_stdin() && io::stdin().is_terminal() {
@@ -177,7 +177,7 @@ fn put(
     request: PutRequest,
     condition: Option<Condition>,
     client: &Client,
-    session: &Session,
+    session: &CtlSession,
 ) -> Result<PutResponse, Failure> {
     if let Some(condition) = condition {
         return conditional::put(request, &condition, client, session).map_err(|error| Failure {
@@ -189,7 +189,7 @@ fn put(
     let put = client
         .put(request)
         .inspect_err(|error| is_rejected = error.outcome() == Outcome::NotApplied);
-    session.run_logged(Rpc::PUT, put).map_err(|error| Failure { error, is_rejected })
+    session.run_logged(RpcName::PUT, put).map_err(|error| Failure { error, is_rejected })
 }
 
 /// Writes the key with a lease of its own.
@@ -198,7 +198,7 @@ fn put_with_ttl(
     ttl: i64,
     condition: Option<Condition>,
     client: &Client,
-    session: &Session,
+    session: &CtlSession,
 ) -> Result<PutResponse, Error> {
     let lease = session.run(client.lease_grant(LeaseGrantRequest { ttl, id: 0 }))?;
     if lease.ttl > ttl {

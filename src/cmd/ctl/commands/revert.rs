@@ -6,25 +6,25 @@ use std::os::unix::ffi::OsStrExt;
 use crate::base::diagnostic::Diagnostic;
 use crate::cmd::analysis::{ChecksumArgs, count, escape};
 use crate::cmd::ctl::bulk::{
-    Ask, Bulk, BulkArgs, Kind, UndoCommand, check_deletions, explain, is_compacted,
+    Ask, BulkArgs, BulkKind, BulkRun, UndoCommand, check_deletions, explain, is_compacted,
     name_permission, needs_force, warn_about_unselected,
 };
 use crate::cmd::ctl::findings::Findings;
 use crate::cmd::ctl::long_replay::{FOR_DELETED, FOR_HISTORY};
-use crate::cmd::ctl::session::{Context, Session};
+use crate::cmd::ctl::session::{CtlContext, CtlSession};
 use crate::cmd::input::InputArgs;
 use crate::cmd::offline::{StoredKeys, read_backup};
 use crate::cmd::output::warn;
 use crate::cmd::selection::{
-    Keys, Positional, SelectorArgs, describe_empty_prefix, name_in_prompt,
+    CandidateKeys, Positional, SelectorArgs, describe_empty_prefix, name_in_prompt,
 };
 use crate::cmd::{Error, Exit, Progress, formats};
 use crate::inspect::analysis::FileSource;
-use crate::keys::analysis::{Selector, Source};
+use crate::keys::analysis::{KeySelector, KeySource};
 use crate::keys::key_file::seed::{KeyFile, Verify};
 use crate::ops::analysis::AnalysisError;
 use crate::ops::edit::{
-    Goal, Mismatch, Revert, Revisions, Undo, Undone, find_mismatch, plan_revert,
+    BackupMismatch, Goal, Revert, RevisionSet, Undo, Undone, find_mismatch, plan_revert,
 };
 
 #[derive(Debug, clap::Args)]
@@ -71,7 +71,7 @@ pub(crate) struct RevertArgs {
 }
 
 impl RevertArgs {
-    fn selector(&self) -> Result<Selector, Error> {
+    fn selector(&self) -> Result<KeySelector, Error> {
         if self.args.is_empty() && !self.selector.selects() {
             return Err(Error::usage(
                 "name the keys to revert, or select them with --prefix or --namespace",
@@ -94,7 +94,7 @@ impl RevertArgs {
     }
 }
 
-pub(crate) fn run(args: &RevertArgs, context: &mut Context) -> Result<(), Error> {
+pub(crate) fn run(args: &RevertArgs, context: &mut CtlContext) -> Result<(), Error> {
     let selector = args.selector()?;
     args.bulk.check()?;
     let done = match (&args.undelete, &args.undo) {
@@ -113,8 +113,8 @@ fn undo(
     args: &RevertArgs,
     undone: Undone,
     revisions: &str,
-    selector: &Selector,
-    context: &mut Context,
+    selector: &KeySelector,
+    context: &mut CtlContext,
 ) -> Result<(), Error> {
     let (flag, verb, action, long_replay) = match undone {
         Undone::Deletions => ("--undelete", "deleted", "Recreate the deleted keys of", FOR_DELETED),
@@ -123,7 +123,7 @@ fn undo(
     if args.rev.is_some() || args.from.is_some() {
         return Err(Error::usage(format!("{flag} cannot be used with --rev or --from")));
     }
-    let revisions: Revisions =
+    let revisions: RevisionSet =
         revisions.parse().map_err(|reason| Error::usage(format!("invalid {flag}: {reason}")))?;
     let session = context.connect()?;
     let current = session.source(selector, 0)?.revision();
@@ -143,10 +143,10 @@ fn undo(
     }
     let before = (first - 1).max(1);
     let undo = UndoCommand::new(selector, &args.selector.objects, context);
-    let mut bulk = Bulk::new(&args.bulk, &session, selector, current, undo)?;
+    let mut bulk = BulkRun::new(&args.bulk, &session, selector, current, undo)?;
     bulk.undoes_revisions = true;
     bulk.force = args.force;
-    bulk.kind = Kind::Restore(before);
+    bulk.kind = BulkKind::Restore(before);
     let progress = Progress::start(session.mode, "reading the history");
     let writes = Undo::find(&bulk.client, selector, undone, &revisions, current, long_replay);
     let writes = session.block_on(writes);
@@ -192,7 +192,7 @@ fn undo(
     // Only the state after the last revision has the keys that it created.
     let newest = if undone == Undone::AllWrites { last } else { (last - 1).max(1) };
     let [oldest, newest] = [before, newest].map(|revision| session.source(selector, revision));
-    let keys = [Keys::Live(&oldest?), Keys::Live(&newest?)];
+    let keys = [CandidateKeys::Live(&oldest?), CandidateKeys::Live(&newest?)];
     let findings = Findings::of_selection(args.selector.patterns.check(selector, &keys)?);
     let action = format!("{action} {}", name_in_prompt(selector));
     let approved = bulk.decide(&action, &plan, Ask::Always, findings)?;
@@ -206,22 +206,26 @@ fn undo(
     )
 }
 
-fn revert(args: &RevertArgs, selector: &Selector, context: &mut Context) -> Result<(), Error> {
+fn revert(
+    args: &RevertArgs,
+    selector: &KeySelector,
+    context: &mut CtlContext,
+) -> Result<(), Error> {
     let target = args.target()?;
     let session = context.connect()?;
     let cluster = session.source(selector, 0)?;
     let current = cluster.revision();
     let revision = args.rev.unwrap_or(0);
     let undo = UndoCommand::new(selector, &args.selector.objects, context);
-    let mut bulk = Bulk::new(&args.bulk, &session, selector, current, undo)?;
+    let mut bulk = BulkRun::new(&args.bulk, &session, selector, current, undo)?;
     if args.from.is_none() {
-        bulk.kind = Kind::Restore(revision);
+        bulk.kind = BulkKind::Restore(revision);
     }
     bulk.force = args.force;
     bulk.reads_stdin = args.from.as_ref().is_some_and(|path| path == "-");
     let mut ask = Ask::Always;
-    let compare = |past: &dyn Source| {
-        let keys = [Keys::Live(&cluster), Keys::Live(past)];
+    let compare = |past: &dyn KeySource| {
+        let keys = [CandidateKeys::Live(&cluster), CandidateKeys::Live(past)];
         let mut findings = Findings::of_selection(args.selector.patterns.check(selector, &keys)?);
         if let Some(reason) = describe_empty_prefix(selector, "the revert") {
             findings.refuse(needs_force(reason));
@@ -310,7 +314,7 @@ fn reject_accounts(file: &KeyFile, name: &str) -> Result<(), Error> {
 fn check_key_file(
     file: &KeyFile,
     Revert { coverage, plan, .. }: &Revert,
-    selector: &Selector,
+    selector: &KeySelector,
     name: &str,
     findings: &mut Findings,
 ) -> Result<(), Error> {
@@ -339,7 +343,7 @@ fn check_origin(
     file: &FileSource<'_>,
     current: i64,
     name: &str,
-    session: &Session,
+    session: &CtlSession,
     findings: &mut Findings,
 ) -> Result<(), Error> {
     let revision = file.revision();
@@ -347,13 +351,15 @@ fn check_origin(
         session.block_on(find_mismatch(&session.client_with_timeout(), revert, file, current));
     let reason = match mismatch.map_err(|error| explain(error, session))? {
         None => return Ok(()),
-        Some(Mismatch::Newer) => {
+        Some(BackupMismatch::Newer) => {
             format!("it is at revision {revision}, but the cluster is at {current}")
         }
-        Some(Mismatch::Key(key)) => {
+        Some(BackupMismatch::Key(key)) => {
             format!("they disagree about {} at revision {revision}", escape(&key))
         }
-        Some(Mismatch::Unrelated) => "they have no member and no unchanged key in common".into(),
+        Some(BackupMismatch::Unrelated) => {
+            "they have no member and no unchanged key in common".into()
+        }
     };
     findings.refuse(needs_force(format_args!("{name} may be from another cluster: {reason}")));
     Ok(())

@@ -4,13 +4,13 @@ use std::ffi::OsString;
 use std::os::unix::ffi::OsStrExt;
 
 use crate::cmd::ctl::args::{reject_ignored, text};
-use crate::cmd::ctl::session::{Context, Rpc, Session};
+use crate::cmd::ctl::session::{CtlContext, CtlSession, RpcName};
 use crate::cmd::output::Note;
 pub(super) use crate::cmd::output::permission::RoleView;
 use crate::cmd::output::permission::prefix_end;
 use crate::cmd::output::{warn, write_hint};
 use crate::cmd::{Error, Mode, formats};
-use crate::keys::key_file::seed::{Range, access_by_range};
+use crate::keys::key_file::seed::{PermissionRange, access_by_range};
 use crate::pb::authpb::permission::Type;
 use crate::pb::etcdserverpb::{
     AuthRoleAddRequest, AuthRoleDeleteRequest, AuthRoleGetRequest, AuthRoleGetResponse,
@@ -91,7 +91,7 @@ pub(crate) struct RevokeArgs {
     pub args: Vec<OsString>,
 }
 
-pub(crate) fn run(command: &RoleCommand, context: &mut Context) -> Result<(), Error> {
+pub(crate) fn run(command: &RoleCommand, context: &mut CtlContext) -> Result<(), Error> {
     match command {
         RoleCommand::Add(args) => add(args, context),
         RoleCommand::Delete(args) => delete(args, context),
@@ -111,53 +111,57 @@ fn name(args: &RoleArgs, command: &str) -> Result<String, Error> {
     }
 }
 
-fn add(args: &RoleArgs, context: &mut Context) -> Result<(), Error> {
+fn add(args: &RoleArgs, context: &mut CtlContext) -> Result<(), Error> {
     let name = name(args, "add")?;
     let session = context.connect()?;
     let client = session.client_with_timeout();
     let request = AuthRoleAddRequest { name: name.clone() };
-    let answer = session.run_logged(Rpc::ROLE_ADD, client.role_add(request))?;
+    let answer = session.run_logged(RpcName::ROLE_ADD, client.role_add(request))?;
     let line = format!("Role {name} created");
     context.show(&session.output, &Note { line, message: &answer })
 }
 
-fn delete(args: &RoleArgs, context: &mut Context) -> Result<(), Error> {
+fn delete(args: &RoleArgs, context: &mut CtlContext) -> Result<(), Error> {
     let role = name(args, "delete")?;
     let session = context.connect()?;
     let client = session.client_with_timeout();
     let request = AuthRoleDeleteRequest { role: role.clone() };
-    let answer = session.run_logged(Rpc::ROLE_DELETE, client.role_delete(request))?;
+    let answer = session.run_logged(RpcName::ROLE_DELETE, client.role_delete(request))?;
     let line = format!("Role {role} deleted");
     context.show(&session.output, &Note { line, message: &answer })
 }
 
-fn get(args: &RoleArgs, context: &mut Context) -> Result<(), Error> {
+fn get(args: &RoleArgs, context: &mut CtlContext) -> Result<(), Error> {
     let role = name(args, "get")?;
     let session = context.connect()?;
     show(&role, &session, context)
 }
 
-pub(crate) fn show(role: &str, session: &Session, context: &mut Context) -> Result<(), Error> {
+pub(crate) fn show(
+    role: &str,
+    session: &CtlSession,
+    context: &mut CtlContext,
+) -> Result<(), Error> {
     context.show(&session.output, &RoleView { role, response: &read(role, session)? })
 }
 
-pub(super) fn read(role: &str, session: &Session) -> Result<AuthRoleGetResponse, Error> {
+pub(super) fn read(role: &str, session: &CtlSession) -> Result<AuthRoleGetResponse, Error> {
     let client = session.client_with_timeout();
     let request = AuthRoleGetRequest { role: role.to_owned() };
-    session.run_logged(Rpc::ROLE_GET, client.role_get(request))
+    session.run_logged(RpcName::ROLE_GET, client.role_get(request))
 }
 
-fn list(args: &RoleArgs, context: &mut Context) -> Result<(), Error> {
+fn list(args: &RoleArgs, context: &mut CtlContext) -> Result<(), Error> {
     if !args.args.is_empty() {
         return Err(Error::usage("role list command requires no arguments"));
     }
     let session = context.connect()?;
     let client = session.client_with_timeout();
-    let answer = session.run_logged(Rpc::ROLE_LIST, client.role_list())?;
+    let answer = session.run_logged(RpcName::ROLE_LIST, client.role_list())?;
     context.show(&session.output, &answer)
 }
 
-fn grant(args: &GrantArgs, context: &mut Context) -> Result<(), Error> {
+fn grant(args: &GrantArgs, context: &mut CtlContext) -> Result<(), Error> {
     let [role, kind, keys @ ..] = &args.args[..] else { return Err(grant_arity()) };
     if keys.is_empty() {
         return Err(grant_arity());
@@ -175,7 +179,7 @@ fn grant(args: &GrantArgs, context: &mut Context) -> Result<(), Error> {
     }
     let role = text(role)?;
     let session = context.connect()?;
-    let range = Range { key: key.into(), end: range_end.into() };
+    let range = PermissionRange { key: key.into(), end: range_end.into() };
     let mut answer = send_grant(&role, &range, perm_type, &session)?;
     if context.mode == Mode::Native && perm_type != Type::Readwrite {
         let replaced = replace_old_access(&role, &range, perm_type, &session).map_err(|error| {
@@ -194,14 +198,14 @@ fn grant(args: &GrantArgs, context: &mut Context) -> Result<(), Error> {
 
 fn send_grant(
     role: &str,
-    range: &Range,
+    range: &PermissionRange,
     access: Type,
-    session: &Session,
+    session: &CtlSession,
 ) -> Result<AuthRoleGrantPermissionResponse, Error> {
     let client = session.client_with_timeout();
     let perm = Some(range.with_access(access));
     let request = AuthRoleGrantPermissionRequest { name: role.to_owned(), perm };
-    session.run_logged(Rpc::ROLE_GRANT_PERMISSION, client.role_grant_permission(request))
+    session.run_logged(RpcName::ROLE_GRANT_PERMISSION, client.role_grant_permission(request))
 }
 
 /// Revokes a range and grants it again if the role still has more than `access` after a grant.
@@ -211,9 +215,9 @@ fn send_grant(
 /// contain a NUL byte, so `role revoke-permission` could not remove them after an interruption.
 fn replace_old_access(
     role: &str,
-    range: &Range,
+    range: &PermissionRange,
     access: Type,
-    session: &Session,
+    session: &CtlSession,
 ) -> Result<Option<AuthRoleGrantPermissionResponse>, Error> {
     let stored = access_by_range(&read(role, session)?.perm);
     // etcd lists no stored permissions for the role `root`, only one that permits everything.
@@ -230,7 +234,7 @@ fn grant_arity() -> Error {
     )
 }
 
-fn revoke(args: &RevokeArgs, context: &mut Context) -> Result<(), Error> {
+fn revoke(args: &RevokeArgs, context: &mut CtlContext) -> Result<(), Error> {
     let [role, keys @ ..] = &args.args[..] else { return Err(revoke_arity()) };
     let Some(typed) = keys.first() else { return Err(revoke_arity()) };
     let (key, range_end) = range(keys, args.prefix, args.from_key)?;
@@ -239,7 +243,7 @@ fn revoke(args: &RevokeArgs, context: &mut Context) -> Result<(), Error> {
     }
     let role = text(role)?;
     let session = context.connect()?;
-    let range = Range { key: key.into(), end: range_end.into() };
+    let range = PermissionRange { key: key.into(), end: range_end.into() };
     let answer = send_revoke(&role, &range, &session)?;
     let line = revoked(&role, typed.as_bytes(), &range.end);
     context.show(&session.output, &Note { line, message: &answer })
@@ -247,13 +251,13 @@ fn revoke(args: &RevokeArgs, context: &mut Context) -> Result<(), Error> {
 
 fn send_revoke(
     role: &str,
-    range: &Range,
-    session: &Session,
+    range: &PermissionRange,
+    session: &CtlSession,
 ) -> Result<AuthRoleRevokePermissionResponse, Error> {
     let client = session.client_with_timeout();
-    let Range { key, end: range_end } = range.clone();
+    let PermissionRange { key, end: range_end } = range.clone();
     let request = AuthRoleRevokePermissionRequest { role: role.to_owned(), key, range_end };
-    session.run_logged(Rpc::ROLE_REVOKE_PERMISSION, client.role_revoke_permission(request))
+    session.run_logged(RpcName::ROLE_REVOKE_PERMISSION, client.role_revoke_permission(request))
 }
 
 /// Returns the message for a revoked permission. `key` is the key as the user typed it.

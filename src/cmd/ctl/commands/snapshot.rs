@@ -20,13 +20,13 @@ use crate::cmd::analysis::{choose_compression, reject_age_name};
 use crate::cmd::compat::go_error;
 use crate::cmd::config::flag::Flag;
 use crate::cmd::ctl::log::{Field, LogLine};
-use crate::cmd::ctl::session::{Context, Session, runtime};
+use crate::cmd::ctl::session::{CtlContext, CtlSession, runtime};
 use crate::cmd::input::environment;
 use crate::cmd::output::{humanize, write_note};
 use crate::cmd::parser::NATIVE_ONLY;
 use crate::cmd::{Error, Exit, Mode, Progress, formats};
 use crate::format::input::encryption::Recipients;
-use crate::ops::snapshot_source::{Choice, Scope, Sources};
+use crate::ops::snapshot_source::{ChosenEndpoint, SnapshotSources, SourceScope};
 
 const EXAMPLES: &str = "  ekctl snapshot save backup.db
   ekctl snapshot save backup.db.zst --compress zstd
@@ -91,7 +91,7 @@ pub(crate) struct SaveArgs {
     pub args: Vec<OsString>,
 }
 
-pub(crate) fn run(args: &Snapshot, context: &mut Context) -> Result<(), Error> {
+pub(crate) fn run(args: &Snapshot, context: &mut CtlContext) -> Result<(), Error> {
     match &args.command {
         SnapshotCommand::Save(args) => save(args, context),
         SnapshotCommand::Status(args) => Err(moved::explain("status", args, context)),
@@ -99,7 +99,7 @@ pub(crate) fn run(args: &Snapshot, context: &mut Context) -> Result<(), Error> {
     }
 }
 
-fn save(args: &SaveArgs, context: &mut Context) -> Result<(), Error> {
+fn save(args: &SaveArgs, context: &mut CtlContext) -> Result<(), Error> {
     let [path] = &args.args[..] else {
         return Err(Error::usage("snapshot save expects one argument <filename>"));
     };
@@ -233,7 +233,7 @@ struct Download {
 
 #[derive(Clone, Copy)]
 struct Job<'a> {
-    session: &'a Session,
+    session: &'a CtlSession,
     path: &'a Path,
     /// `--command-timeout` limits the download.
     timed: bool,
@@ -254,17 +254,22 @@ impl Job<'_> {
             Mode::Compat => None,
             Mode::Native => Some(
                 session
-                    .block_on(Sources::find(&client))
+                    .block_on(SnapshotSources::find(&client))
                     .map_err(|error| failed(SaveError::Refused(error)))?,
             ),
         };
-        let scope =
-            if session.globals.member.is_empty() { Scope::Cluster } else { Scope::Endpoints };
+        let scope = if session.globals.member.is_empty() {
+            SourceScope::Cluster
+        } else {
+            SourceScope::Endpoints
+        };
         let mut given = client.endpoints().into_iter();
         let mut next = || match &mut sources {
             Some(sources) if force => session.block_on(sources.take_best()),
             Some(sources) => session.block_on(sources.take_checked(scope)),
-            None => given.next().map(|endpoint| Choice { endpoint, ..Choice::default() }),
+            None => given
+                .next()
+                .map(|endpoint| ChosenEndpoint { endpoint, ..ChosenEndpoint::default() }),
         };
         let mut refusal = None;
         let mut kept = None;
@@ -313,7 +318,7 @@ impl Job<'_> {
 }
 
 /// Formats the error. Under etcdctl's name, file errors have Go's form.
-fn explain(error: &SaveError, session: &Session) -> Error {
+fn explain(error: &SaveError, session: &CtlSession) -> Error {
     match error {
         SaveError::Refused(error) => match error.status() {
             Some(Status { code, message, .. }) => Error::from(error)
@@ -428,7 +433,7 @@ impl Log<'_> {
         }
     }
 
-    fn refused(&self, session: &Session, error: &client::Error) {
+    fn refused(&self, session: &CtlSession, error: &client::Error) {
         let (_, text) = session.attempt(error);
         let fields = [("error", Field::Text(&text))];
         if error.status().is_some() {

@@ -8,7 +8,7 @@ use std::ffi::OsString;
 use std::io::{self, Write};
 use std::time::{Duration, Instant};
 
-use report::Report;
+use report::ClusterStatusReport;
 use serde_json::{Value, json};
 use settings::Settings;
 
@@ -17,10 +17,10 @@ use crate::base::excerpt::Url;
 use crate::base::go::flags::GoDuration;
 use crate::client::choice::ClusterPin;
 use crate::client::members::same_address;
-use crate::cmd::ctl::session::{Context, Session};
-use crate::cmd::output::{Color, Format, single_line};
+use crate::cmd::ctl::session::{CtlContext, CtlSession};
+use crate::cmd::output::{Color, OutputFormat, single_line};
 use crate::cmd::{Error, Exit, config, formats};
-use crate::ops::survey::{Extent, Overview};
+use crate::ops::survey::{ClusterOverview, OverviewExtent};
 
 const DEFAULT_INTERVAL: Duration = Duration::from_secs(2);
 const CLEAR_SCREEN: &[u8] = b"\x1b[H\x1b[J";
@@ -97,7 +97,7 @@ impl StatusArgs {
     }
 }
 
-pub(in crate::cmd::ctl) fn run(args: &StatusArgs, context: &mut Context) -> Result<(), Error> {
+pub(in crate::cmd::ctl) fn run(args: &StatusArgs, context: &mut CtlContext) -> Result<(), Error> {
     args.validate()?;
     let mut setup = context.configure()?;
     if args.can_stop.is_none() {
@@ -111,7 +111,7 @@ pub(in crate::cmd::ctl) fn run(args: &StatusArgs, context: &mut Context) -> Resu
         let until = args.wait.map(|wait| Instant::now() + wait.wait());
         return can_stop::run(member, until, metrics_urls, &session, context);
     }
-    let extent = Extent { metrics: args.watch || args.settings, probes: true };
+    let extent = OverviewExtent { metrics: args.watch || args.settings, probes: true };
     let overview = take(&session, extent, metrics_urls)?;
     if args.watch {
         let interval = args.interval.map_or(DEFAULT_INTERVAL, |time| time.wait());
@@ -123,24 +123,32 @@ pub(in crate::cmd::ctl) fn run(args: &StatusArgs, context: &mut Context) -> Resu
     } else {
         None
     };
-    print(&Report { overview: &overview, activity: None, settings }, &session, context)?;
+    print(
+        &ClusterStatusReport { overview: &overview, activity: None, settings },
+        &session,
+        context,
+    )?;
     if overview.is_ok() { Ok(()) } else { Err(Error::reported(Exit::Error)) }
 }
 
-fn take(session: &Session, extent: Extent, metrics_urls: &[Url]) -> Result<Overview, Error> {
+fn take(
+    session: &CtlSession,
+    extent: OverviewExtent,
+    metrics_urls: &[Url],
+) -> Result<ClusterOverview, Error> {
     let client = session.client_with_timeout().wait_for_ready(false);
-    let overview = Overview::take(&client, extent, metrics_urls);
+    let overview = ClusterOverview::take(&client, extent, metrics_urls);
     let reply = session.run(overview);
     reply.map_err(|error| error.with_exit(Exit::BadConnection))
 }
 
 /// Prints one sample after another, and outlasts any outage.
 fn watch(
-    first: Overview,
+    first: ClusterOverview,
     interval: Duration,
     metrics_urls: &[Url],
-    session: &Session,
-    context: &mut Context,
+    session: &CtlSession,
+    context: &mut CtlContext,
 ) -> Result<(), Error> {
     let redraws = is_text(session)
         && context.out.is_terminal()
@@ -159,7 +167,11 @@ fn watch(
             Ok(overview) => {
                 let activity = overview.members.iter().map(|it| it.activity(earlier.as_ref()));
                 print(
-                    &Report { overview, activity: Some(activity.collect()), settings: None },
+                    &ClusterStatusReport {
+                        overview,
+                        activity: Some(activity.collect()),
+                        settings: None,
+                    },
                     session,
                     context,
                 )?;
@@ -167,7 +179,7 @@ fn watch(
             }
             Err(error) => print_outage(error, session, context)?,
         }
-        if session.output.format == Format::Yaml {
+        if session.output.format == OutputFormat::Yaml {
             writeln!(context.out, "---")?;
         } else if is_text(session) && !redraws {
             writeln!(context.out)?;
@@ -176,23 +188,27 @@ fn watch(
         session.block_on(async { tokio::time::sleep(interval).await });
         // A login needs a quorum. If no member accepts the token, the cluster may have been restored.
         session.client.keep_token(latest.is_ok());
-        let extent = Extent { metrics: true, probes: false };
+        let extent = OverviewExtent { metrics: true, probes: false };
         earlier = std::mem::replace(&mut latest, take(session, extent, metrics_urls)).ok();
     }
 }
 
 /// Adds the members that answer, so that a watch continues when its configured endpoints stop.
-fn with_members(configured: &[String], overview: &Overview) -> Vec<String> {
+fn with_members(configured: &[String], overview: &ClusterOverview) -> Vec<String> {
     let found = overview.members.iter().filter(|it| it.answer.is_ok()).map(|it| &it.endpoint);
     let added = found.filter(|url| !configured.iter().any(|known| same_address(known, url)));
     configured.iter().chain(added).cloned().collect()
 }
 
-fn is_text(session: &Session) -> bool {
-    matches!(session.output.format, Format::Simple | Format::Table)
+fn is_text(session: &CtlSession) -> bool {
+    matches!(session.output.format, OutputFormat::Simple | OutputFormat::Table)
 }
 
-fn print(report: &Report<'_>, session: &Session, context: &mut Context) -> io::Result<()> {
+fn print(
+    report: &ClusterStatusReport<'_>,
+    session: &CtlSession,
+    context: &mut CtlContext,
+) -> io::Result<()> {
     let globals = &session.globals;
     let title = match &globals.endpoints[..] {
         [only] if globals.context.is_empty() => only.clone(),
@@ -208,7 +224,7 @@ fn print(report: &Report<'_>, session: &Session, context: &mut Context) -> io::R
     }
 }
 
-fn print_outage(error: &Error, session: &Session, context: &mut Context) -> io::Result<()> {
+fn print_outage(error: &Error, session: &CtlSession, context: &mut CtlContext) -> io::Result<()> {
     let time = Timestamp::now();
     let text = &error.diagnostic().text;
     if !is_text(session) {
@@ -220,6 +236,10 @@ fn print_outage(error: &Error, session: &Session, context: &mut Context) -> io::
 }
 
 /// NDJSON has one line per sample, because a line per member would lose the alarms.
-fn print_document(document: &Value, session: &Session, context: &mut Context) -> io::Result<()> {
+fn print_document(
+    document: &Value,
+    session: &CtlSession,
+    context: &mut CtlContext,
+) -> io::Result<()> {
     session.output.write_document(&mut context.out, |out| write!(out, "{document}"))
 }

@@ -10,9 +10,9 @@ use super::export::explain;
 use crate::base::go::flags::GoDuration;
 use crate::cmd::analysis::{LiveTop, QueryArgs, SummaryFormat, note, tables};
 use crate::cmd::ctl::args::Stop;
-use crate::cmd::ctl::session::{Context, Session, monitor_leader};
+use crate::cmd::ctl::session::{CtlContext, CtlSession, monitor_leader};
 use crate::cmd::{Error, Progress, formats};
-use crate::keys::analysis::Query;
+use crate::keys::analysis::UsageQuery;
 use crate::ops::analysis::watch_writes;
 use crate::ops::space::lease_space;
 
@@ -35,7 +35,7 @@ pub(crate) struct TopArgs {
     args: Vec<OsString>,
 }
 
-pub(in crate::cmd::ctl) fn run(args: &TopArgs, context: &mut Context) -> Result<(), Error> {
+pub(in crate::cmd::ctl) fn run(args: &TopArgs, context: &mut CtlContext) -> Result<(), Error> {
     let (query, _) = args.query.query(&args.args, 0).map_err(Error::usage)?;
     if args.watch.is_some_and(|duration| duration.wait().is_zero()) {
         return Err(Error::usage("--watch must be a positive duration, such as 30s"));
@@ -54,11 +54,11 @@ pub(in crate::cmd::ctl) fn run(args: &TopArgs, context: &mut Context) -> Result<
 }
 
 fn show_rates(
-    query: &Query,
+    query: &UsageQuery,
     duration: Duration,
     format: SummaryFormat,
-    session: &Session,
-    context: &mut Context,
+    session: &CtlSession,
+    context: &mut CtlContext,
 ) -> Result<(), Error> {
     if io::stderr().is_terminal() {
         let duration = humantime::format_duration(duration);

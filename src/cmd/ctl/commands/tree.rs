@@ -1,7 +1,7 @@
 //! `tree`: shows keys as a directory tree.
 
 use crate::cmd::analysis::TreeFlags;
-use crate::cmd::ctl::session::Context;
+use crate::cmd::ctl::session::CtlContext;
 use crate::cmd::{Error, formats};
 
 #[derive(Debug, clap::Args)]
@@ -15,7 +15,7 @@ pub(crate) struct TreeArgs {
     flags: TreeFlags,
 }
 
-pub(crate) fn run(TreeArgs { flags }: &TreeArgs, context: &mut Context) -> Result<(), Error> {
+pub(crate) fn run(TreeArgs { flags }: &TreeArgs, context: &mut CtlContext) -> Result<(), Error> {
     let (selector, _) = flags.selector(0).map_err(Error::usage)?;
     let session = context.connect()?;
     let source = session.source(&selector, flags.revision())?;

@@ -9,7 +9,7 @@ use crate::base::diagnostic::Diagnostic;
 use crate::cmd::ctl::findings::{Consent, Findings};
 use crate::cmd::ctl::parse::txn_file;
 use crate::cmd::ctl::parse::txn_lines::TxnReader;
-use crate::cmd::ctl::session::{Context, Rpc};
+use crate::cmd::ctl::session::{CtlContext, RpcName};
 use crate::cmd::output::{warn, write_stderr, write_stderr_line};
 use crate::cmd::parser::NATIVE_ONLY;
 use crate::cmd::{Error, Exit, Mode, config, formats};
@@ -67,7 +67,7 @@ impl Read for Stdin {
 }
 
 /// Runs the transaction in a file. The file is validated before connecting.
-fn from_file(file: &OsStr, args: &TxnArgs, context: &mut Context) -> Result<(), Error> {
+fn from_file(file: &OsStr, args: &TxnArgs, context: &mut CtlContext) -> Result<(), Error> {
     if args.interactive {
         return Err(Error::usage("--file and --interactive cannot be used together"));
     }
@@ -106,7 +106,7 @@ fn from_file(file: &OsStr, args: &TxnArgs, context: &mut Context) -> Result<(), 
     context.show(&session.output, &response)
 }
 
-pub(crate) fn run(args: &TxnArgs, context: &mut Context) -> Result<(), Error> {
+pub(crate) fn run(args: &TxnArgs, context: &mut CtlContext) -> Result<(), Error> {
     if !args.args.is_empty() {
         return Err(Error::usage("txn command does not accept argument"));
     }
@@ -144,6 +144,6 @@ pub(crate) fn run(args: &TxnArgs, context: &mut Context) -> Result<(), Error> {
         std::thread::sleep(super::del::GRACE);
     }
     let client = session.client_with_timeout();
-    let response = session.run_logged(Rpc::TXN, client.txn(request))?;
+    let response = session.run_logged(RpcName::TXN, client.txn(request))?;
     context.show(&session.output, &response)
 }

@@ -6,12 +6,12 @@ use std::io::{self, Read, Write};
 use serde_json::{Value, json};
 
 use super::role;
-use crate::base::password::{Flaw, Origin, check};
+use crate::base::password::{PasswordFlaw, PasswordOrigin, check};
 use crate::base::text::bounded::Bounded;
 use crate::cmd::ctl::args::text;
-use crate::cmd::ctl::session::{Context, Rpc, Session};
+use crate::cmd::ctl::session::{CtlContext, CtlSession, RpcName};
 use crate::cmd::output::permission::UserView;
-use crate::cmd::output::{Format, Note, warn};
+use crate::cmd::output::{Note, OutputFormat, warn};
 use crate::cmd::{Error, Mode, formats, password};
 use crate::keys::analysis::json::member;
 use crate::pb::authpb::{Permission, UserAddOptions};
@@ -106,7 +106,7 @@ pub(crate) struct PasswdArgs {
     pub args: Vec<OsString>,
 }
 
-pub(crate) fn run(command: &UserCommand, context: &mut Context) -> Result<(), Error> {
+pub(crate) fn run(command: &UserCommand, context: &mut CtlContext) -> Result<(), Error> {
     match command {
         UserCommand::Add(args) => add(args, context),
         UserCommand::Delete(args) => delete(args, context),
@@ -127,12 +127,12 @@ fn name(args: &[OsString], command: &str) -> Result<String, Error> {
     }
 }
 
-fn add(args: &UserAddArgs, context: &mut Context) -> Result<(), Error> {
+fn add(args: &UserAddArgs, context: &mut CtlContext) -> Result<(), Error> {
     let given = name(&args.args, "add")?;
     if context.behavior.warns && args.no_password && !args.new_user_password.is_empty() {
         return Err(Error::usage("use either --no-password or --new-user-password, not both"));
     }
-    let mut origin = Origin::Inline;
+    let mut origin = PasswordOrigin::Inline;
     let (name, password) = if args.no_password {
         (given, String::new())
     } else if !args.new_user_password.is_empty() {
@@ -144,7 +144,7 @@ fn add(args: &UserAddArgs, context: &mut Context) -> Result<(), Error> {
         (name.to_owned(), password.to_owned())
     } else {
         let password = read_password(&given, args.interactive, context)?;
-        origin = Origin::Indirect;
+        origin = PasswordOrigin::Indirect;
         (given, password)
     };
     if !args.no_password {
@@ -159,7 +159,7 @@ fn add(args: &UserAddArgs, context: &mut Context) -> Result<(), Error> {
         options: Some(UserAddOptions { no_password: args.no_password }),
         ..Default::default()
     };
-    let answer = session.run_logged(Rpc::USER_ADD, client.user_add(request))?;
+    let answer = session.run_logged(RpcName::USER_ADD, client.user_add(request))?;
     let line = format!("User {name} created");
     context.show(&session.output, &Note { line, message: &answer })
 }
@@ -168,17 +168,17 @@ fn add(args: &UserAddArgs, context: &mut Context) -> Result<(), Error> {
 fn check_password(
     user: &str,
     password: &str,
-    origin: Origin,
+    origin: PasswordOrigin,
     if_empty: &str,
-    context: &Context,
+    context: &CtlContext,
 ) -> Result<(), Error> {
     if !context.behavior.warns {
         return Ok(());
     }
     let Err(flaw) = check(password.as_bytes(), origin) else { return Ok(()) };
     let hint = match flaw {
-        Flaw::Empty => if_empty,
-        Flaw::Variable => {
+        PasswordFlaw::Empty => if_empty,
+        PasswordFlaw::Variable => {
             "pass the variable's value; a shell expands it only outside single quotes"
         }
         _ => {
@@ -193,7 +193,7 @@ const WHOLE_PASSWORD_HINT: &str = "to keep the spaces between words, leave out -
     a script can pipe the password twice, with `printf '%s\\n' \"$PASSWORD\" \"$PASSWORD\"`";
 
 /// Prompts twice for a password, or reads the first word of stdin.
-fn read_password(name: &str, interactive: bool, context: &mut Context) -> Result<String, Error> {
+fn read_password(name: &str, interactive: bool, context: &mut CtlContext) -> Result<String, Error> {
     if !interactive {
         let unreadable =
             |error: io::Error| Error::usage(format!("failed to read the password: {error}"));
@@ -243,26 +243,26 @@ fn first_word(input: &mut impl Read) -> io::Result<String> {
     String::from_utf8(word).map_err(|_| io::Error::other("it is not UTF-8"))
 }
 
-fn delete(args: &UserArgs, context: &mut Context) -> Result<(), Error> {
+fn delete(args: &UserArgs, context: &mut CtlContext) -> Result<(), Error> {
     let name = name(&args.args, "delete")?;
     let session = context.connect()?;
     let client = session.client_with_timeout();
     let request = AuthUserDeleteRequest { name: name.clone() };
-    let answer = session.run_logged(Rpc::USER_DELETE, client.user_delete(request))?;
+    let answer = session.run_logged(RpcName::USER_DELETE, client.user_delete(request))?;
     let line = format!("User {name} deleted");
     context.show(&session.output, &Note { line, message: &answer })
 }
 
-fn get(args: &UserGetArgs, context: &mut Context) -> Result<(), Error> {
+fn get(args: &UserGetArgs, context: &mut CtlContext) -> Result<(), Error> {
     let name = name(&args.args, "get")?;
     let session = context.connect()?;
     let request = AuthUserGetRequest { name: name.clone() };
     let client = session.client_with_timeout();
-    let answer = session.run_logged(Rpc::USER_GET, client.user_get(request))?;
+    let answer = session.run_logged(RpcName::USER_GET, client.user_get(request))?;
     if !args.detail {
         return context.show(&session.output, &UserView { user: &name, response: &answer });
     }
-    if session.output.format == Format::Ndjson {
+    if session.output.format == OutputFormat::Ndjson {
         let roles = answer.roles.iter().map(|role| role_json(role, &session));
         let roles = roles.collect::<Result<Vec<_>, _>>()?;
         return Ok(writeln!(context.out, "{}", json!({ "name": name, "roles": roles }))?);
@@ -277,7 +277,7 @@ fn get(args: &UserGetArgs, context: &mut Context) -> Result<(), Error> {
 }
 
 /// Reads a role, and returns it with the fields of `ekutl auth show`.
-fn role_json(name: &str, session: &Session) -> Result<Value, Error> {
+fn role_json(name: &str, session: &CtlSession) -> Result<Value, Error> {
     // The role root allows everything, and a user can hold it although it was never added.
     let grants = if name == "root" { Vec::new() } else { role::read(name, session)?.perm };
     let permissions = Value::from_iter(grants.iter().map(permission_json));
@@ -292,23 +292,23 @@ fn permission_json(grant: &Permission) -> Value {
     ])
 }
 
-fn list(args: &UserArgs, context: &mut Context) -> Result<(), Error> {
+fn list(args: &UserArgs, context: &mut CtlContext) -> Result<(), Error> {
     if !args.args.is_empty() {
         return Err(Error::usage("user list command requires no arguments"));
     }
     let session = context.connect()?;
     let client = session.client_with_timeout();
-    let answer = session.run_logged(Rpc::USER_LIST, client.user_list())?;
+    let answer = session.run_logged(RpcName::USER_LIST, client.user_list())?;
     context.show(&session.output, &answer)
 }
 
-fn passwd(args: &PasswdArgs, context: &mut Context) -> Result<(), Error> {
+fn passwd(args: &PasswdArgs, context: &mut CtlContext) -> Result<(), Error> {
     let name = name(&args.args, "passwd")?;
     let password = read_password(&name, args.interactive, context)?;
     check_password(
         &name,
         &password,
-        Origin::Indirect,
+        PasswordOrigin::Indirect,
         "pass it in the first line of stdin",
         context,
     )?;
@@ -320,7 +320,7 @@ fn passwd(args: &PasswdArgs, context: &mut Context) -> Result<(), Error> {
         ..Default::default()
     };
     let answer = client.user_change_password(request);
-    let answer = session.run_logged(Rpc::USER_CHANGE_PASSWORD, answer)?;
+    let answer = session.run_logged(RpcName::USER_CHANGE_PASSWORD, answer)?;
     if session.mode == Mode::Native {
         expect_password_login(&name, &password, &session)?;
     }
@@ -330,7 +330,7 @@ fn passwd(args: &PasswdArgs, context: &mut Context) -> Result<(), Error> {
 /// etcd accepts a new password for a user who was created without one, and never uses it.
 ///
 /// The login follows the change, because an earlier one would fail and cause a warning in etcd's log.
-fn expect_password_login(name: &str, password: &str, session: &Session) -> Result<(), Error> {
+fn expect_password_login(name: &str, password: &str, session: &CtlSession) -> Result<(), Error> {
     match session.block_on(session.client_with_timeout().is_password_valid(name, password)) {
         Err(error) if error.is(errors::NO_PASSWORD_USER) => {
             let text =
@@ -346,7 +346,7 @@ fn expect_password_login(name: &str, password: &str, session: &Session) -> Resul
     }
 }
 
-fn grant(args: &UserArgs, context: &mut Context) -> Result<(), Error> {
+fn grant(args: &UserArgs, context: &mut CtlContext) -> Result<(), Error> {
     let [user, role] = &args.args[..] else {
         return Err(Error::usage(
             "user grant command requires user name and role name as its argument",
@@ -357,12 +357,12 @@ fn grant(args: &UserArgs, context: &mut Context) -> Result<(), Error> {
     let session = context.connect()?;
     let client = session.client_with_timeout();
     let request = AuthUserGrantRoleRequest { user: user.clone(), role: role.clone() };
-    let answer = session.run_logged(Rpc::USER_GRANT_ROLE, client.user_grant_role(request))?;
+    let answer = session.run_logged(RpcName::USER_GRANT_ROLE, client.user_grant_role(request))?;
     let line = format!("Role {role} is granted to user {user}");
     context.show(&session.output, &Note { line, message: &answer })
 }
 
-fn revoke(args: &UserArgs, context: &mut Context) -> Result<(), Error> {
+fn revoke(args: &UserArgs, context: &mut CtlContext) -> Result<(), Error> {
     let [user, role] = &args.args[..] else {
         return Err(Error::usage(
             "user revoke-role requires user name and role name as its argument",
@@ -373,7 +373,7 @@ fn revoke(args: &UserArgs, context: &mut Context) -> Result<(), Error> {
     let session = context.connect()?;
     let client = session.client_with_timeout();
     let request = AuthUserRevokeRoleRequest { name: name.clone(), role: role.clone() };
-    let answer = session.run_logged(Rpc::USER_REVOKE_ROLE, client.user_revoke_role(request))?;
+    let answer = session.run_logged(RpcName::USER_REVOKE_ROLE, client.user_revoke_role(request))?;
     let line = format!("Role {role} is revoked from user {name}");
     context.show(&session.output, &Note { line, message: &answer })
 }

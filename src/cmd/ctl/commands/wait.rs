@@ -7,10 +7,10 @@ use std::os::unix::ffi::OsStrExt;
 use std::time::Instant;
 
 use crate::base::go::flags::{GoDuration, quoted};
-use crate::cmd::ctl::session::{Context, monitor_leader};
-use crate::cmd::output::{Format, OutputOptions, warn};
+use crate::cmd::ctl::session::{CtlContext, monitor_leader};
+use crate::cmd::output::{OutputFormat, OutputOptions, warn};
 use crate::cmd::{Error, Exit, formats};
-use crate::ops::wait::{Condition, wait_for};
+use crate::ops::wait::{WaitCondition, wait_for};
 use crate::pb::etcdserverpb::RangeRequest;
 
 #[derive(Debug, clap::Args)]
@@ -38,17 +38,17 @@ pub(crate) struct WaitArgs {
 }
 
 impl WaitArgs {
-    fn condition(&self) -> Result<Condition<'_>, Error> {
+    fn condition(&self) -> Result<WaitCondition<'_>, Error> {
         match (&self.value, self.absent) {
             (Some(_), true) => Err(Error::usage("--value cannot be used with --absent")),
-            (Some(value), false) => Ok(Condition::Equals(value.as_bytes())),
-            (None, true) => Ok(Condition::Absent),
-            (None, false) => Ok(Condition::Exists),
+            (Some(value), false) => Ok(WaitCondition::Equals(value.as_bytes())),
+            (None, true) => Ok(WaitCondition::Absent),
+            (None, false) => Ok(WaitCondition::Exists),
         }
     }
 }
 
-pub(in crate::cmd::ctl) fn run(args: &WaitArgs, context: &mut Context) -> Result<(), Error> {
+pub(in crate::cmd::ctl) fn run(args: &WaitArgs, context: &mut CtlContext) -> Result<(), Error> {
     let key = match &args.args[..] {
         [key] if !key.is_empty() => key.as_bytes(),
         [_, _] => return Err(Error::usage("wait takes one key").hint("pass a value with --value")),
@@ -81,15 +81,15 @@ pub(in crate::cmd::ctl) fn run(args: &WaitArgs, context: &mut Context) -> Result
     if args.absent {
         return Ok(());
     }
-    let value_only = session.output.format == Format::Simple;
+    let value_only = session.output.format == OutputFormat::Simple;
     context.show(&OutputOptions { value_only, ..session.output }, &state)
 }
 
-fn timed_out(key: &[u8], condition: Condition<'_>, timeout: GoDuration) -> Error {
+fn timed_out(key: &[u8], condition: WaitCondition<'_>, timeout: GoDuration) -> Error {
     let goal = match condition {
-        Condition::Exists => "exist",
-        Condition::Equals(_) => "have that value",
-        Condition::Absent => "be deleted",
+        WaitCondition::Exists => "exist",
+        WaitCondition::Equals(_) => "have that value",
+        WaitCondition::Absent => "be deleted",
     };
     let text = format!("timed out after {timeout} waiting for key {} to {goal}", quoted(key));
     Error::with(Exit::Conflict, text)

@@ -18,21 +18,21 @@ use crate::client::{self, Client, WatchError};
 use crate::cmd::analysis::{ChangeTable, KubernetesArgs};
 use crate::cmd::ctl::args::{ignored_message, warn_ignored};
 use crate::cmd::ctl::parse::split;
-use crate::cmd::ctl::parse::watch_args::{self, Named, Split};
+use crate::cmd::ctl::parse::watch_args::{self, Named, SplitWatchArgs};
 use crate::cmd::ctl::reader::Reader;
-use crate::cmd::ctl::session::{Behavior, Context, Session, monitor_leader};
+use crate::cmd::ctl::session::{Behavior, CtlContext, CtlSession, monitor_leader};
 use crate::cmd::output::permission::prefix_end;
 use crate::cmd::output::{warn, write_stderr};
 use crate::cmd::parser::{self, NATIVE_ONLY};
 use crate::cmd::selection::{KeyArgs, prefixes_hint};
 use crate::cmd::{Error, config, formats};
 use crate::cmd::{Exit, Mode};
-use crate::keys::analysis::Selector;
-use crate::keys::kubernetes::Root;
+use crate::keys::analysis::KeySelector;
+use crate::keys::kubernetes::KubernetesRoot;
 use crate::pb::errors;
 use crate::pb::etcdserverpb::{ResponseHeader, WatchCreateRequest, WatchResponse};
 use crate::pb::mvccpb::event::EventType;
-use target::Target;
+use target::WatchTarget;
 use task::{Message, Stop, Task};
 
 #[derive(Debug, clap::Args)]
@@ -102,7 +102,7 @@ enum Operation {
 const KEY: &str = "ETCDCTL_WATCH_KEY";
 const RANGE_END: &str = "ETCDCTL_WATCH_RANGE_END";
 
-pub(crate) fn run(args: &WatchArgs, context: &mut Context) -> Result<(), Error> {
+pub(crate) fn run(args: &WatchArgs, context: &mut CtlContext) -> Result<(), Error> {
     let named = Named { key: config::variable(KEY), range_end: config::variable(RANGE_END) };
     if let (None, Some(end)) = (&named.key, &named.range_end) {
         let end = quoted(end.as_bytes());
@@ -121,10 +121,10 @@ pub(crate) fn run(args: &WatchArgs, context: &mut Context) -> Result<(), Error> 
     let keys = args.keys(keys, &command, &named, context.behavior);
     let selector = args.selection.selector(&keys, args.prefix, args.from_key)?;
     let session = connect(args, context)?;
-    let root = selector.as_ref().map(Selector::root).cloned().unwrap_or_default();
+    let root = selector.as_ref().map(KeySelector::root).cloned().unwrap_or_default();
     context.kubernetes = context.kubernetes.take().map(|it| it.under(&root));
     let target = match selector {
-        Some(selector) => Target::selected(selector, &session)?,
+        Some(selector) => WatchTarget::selected(selector, &session)?,
         None => args
             .target(&keys)
             .map_err(|text| Error::usage(text).hints(prefixes_hint(&keys, args.prefix)))?,
@@ -152,7 +152,7 @@ pub(crate) fn run(args: &WatchArgs, context: &mut Context) -> Result<(), Error> 
     Err(Error::reported(if end == End::HistoryChanged { Exit::Interrupted } else { Exit::Error }))
 }
 
-fn connect(args: &WatchArgs, context: &mut Context) -> Result<Session, Error> {
+fn connect(args: &WatchArgs, context: &mut CtlContext) -> Result<CtlSession, Error> {
     let setup = context.configure_knowing(&[KEY, RANGE_END])?;
     context.select_kubernetes_printer(&args.kubernetes, &setup)?;
     if setup.output.is_native_table() && setup.output.hex {
@@ -201,7 +201,7 @@ impl WatchArgs {
     }
 
     /// Returns the range. As in etcdctl, only the first key is used if there are more than two.
-    fn target(&self, keys: &[OsString]) -> Result<Target, &'static str> {
+    fn target(&self, keys: &[OsString]) -> Result<WatchTarget, &'static str> {
         let mut key = keys.first().ok_or("bad number of arguments")?.clone().into_vec();
         let mut range_end = Vec::new();
         if self.from_key && (self.prefix || keys.len() > 1) {
@@ -220,7 +220,7 @@ impl WatchArgs {
                 range_end = if self.prefix { prefix_end(&key) } else { vec![0] };
             }
         }
-        Ok(Target::range(key, range_end))
+        Ok(WatchTarget::range(key, range_end))
     }
 }
 
@@ -248,7 +248,7 @@ struct Watches {
 }
 
 impl Watches {
-    fn new(root: &Root, session: &Session, context: &Context) -> Self {
+    fn new(root: &KubernetesRoot, session: &CtlSession, context: &CtlContext) -> Self {
         let (sender, messages) = mpsc::channel(1);
         Self {
             tasks: JoinSet::new(),
@@ -261,7 +261,13 @@ impl Watches {
         }
     }
 
-    fn start(&mut self, client: &Client, target: Target, command: Vec<OsString>, args: &WatchArgs) {
+    fn start(
+        &mut self,
+        client: &Client,
+        target: WatchTarget,
+        command: Vec<OsString>,
+        args: &WatchArgs,
+    ) {
         let request = WatchCreateRequest {
             start_revision: if args.rev == 0 { target.next_revision } else { args.rev },
             prev_kv: args.prev_kv || self.needs_prev_kv,
@@ -290,8 +296,8 @@ impl Watches {
     /// Prints the next response. Returns `Some` if its watch has ended.
     async fn print_next(
         &mut self,
-        session: &Session,
-        context: &mut Context,
+        session: &CtlSession,
+        context: &mut CtlContext,
     ) -> Result<Option<End>, Error> {
         tokio::select! {
             biased;
@@ -324,8 +330,8 @@ impl Watches {
 fn print(
     response: Result<WatchResponse, WatchError>,
     table: Option<&mut ChangeTable>,
-    session: &Session,
-    context: &mut Context,
+    session: &CtlSession,
+    context: &mut CtlContext,
 ) -> Result<(), Error> {
     let response = match response {
         Ok(response) => response,
@@ -399,11 +405,11 @@ fn reason(error: &WatchError) -> Error {
 }
 
 /// Reads watch commands from stdin, one per line, until the input ends.
-fn interactive(args: &WatchArgs, named: &Named, context: &mut Context) -> Result<(), Error> {
+fn interactive(args: &WatchArgs, named: &Named, context: &mut CtlContext) -> Result<(), Error> {
     let session = connect(args, context)?;
     let mut lines = lines(config::request_input_limit(session.globals.max_request_bytes))?;
     session.block_on(async {
-        let mut watches = Watches::new(&Root::default(), &session, context);
+        let mut watches = Watches::new(&KubernetesRoot::default(), &session, context);
         let mut monitor = std::pin::pin!(monitor_leader(&session, "the watch"));
         loop {
             tokio::select! {
@@ -451,7 +457,7 @@ fn send_lines(limit: u64, sender: &mpsc::Sender<io::Result<Vec<u8>>>) {
 fn run_line(
     line: &[u8],
     named: &Named,
-    session: &Session,
+    session: &CtlSession,
     watches: &mut Watches,
 ) -> Result<(), Error> {
     let shown = String::from_utf8_lossy(line);
@@ -476,7 +482,7 @@ fn run_line(
     Ok(())
 }
 
-fn typed(words: &[OsString], named: &Named) -> Result<(WatchArgs, Split), String> {
+fn typed(words: &[OsString], named: &Named) -> Result<(WatchArgs, SplitWatchArgs), String> {
     watch_args::ends_in_separator(words)?;
     let (args, _) = parser::read_flags::<WatchArgs>(words)?;
     let split = watch_args::of_line(words, &args.args, named)?;

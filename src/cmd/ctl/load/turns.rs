@@ -9,7 +9,7 @@ const MAX_CATCH_UP: Duration = Duration::from_millis(10);
 
 /// The request schedule that the workers on one thread share.
 #[derive(Debug)]
-pub(in super::super) struct Turns {
+pub(in super::super) struct RequestSchedule {
     total: u64,
     given: Cell<u64>,
     /// The interval between requests, or `None` if the rate is unlimited.
@@ -19,7 +19,7 @@ pub(in super::super) struct Turns {
     stopped: Cell<bool>,
 }
 
-impl Turns {
+impl RequestSchedule {
     /// Allows `total` requests, at up to `rate` per second. A rate of 0 is unlimited.
     pub(in super::super) fn new(total: u64, rate: u64) -> Self {
         let interval = if rate == 0 {
@@ -101,14 +101,14 @@ mod tests {
     fn turns_stop_at_the_total() {
         let runtime = tokio::runtime::Builder::new_current_thread().enable_time().build().unwrap();
         runtime.block_on(async {
-            let turns = Turns::new(3, 0);
+            let turns = RequestSchedule::new(3, 0);
             let mut given = Vec::new();
             while let Some(turn) = turns.next().await {
                 given.push(turn);
             }
             assert_eq!(given, [0, 1, 2]);
             assert!(!turns.stopped());
-            let turns = Turns::new(3, 0);
+            let turns = RequestSchedule::new(3, 0);
             assert_eq!(turns.next().await, Some(0));
             turns.stop();
             assert_eq!(turns.next().await, None);

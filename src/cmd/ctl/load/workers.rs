@@ -7,7 +7,7 @@ use std::time::Instant;
 use rustix::process::{Resource, Rlimit, getrlimit, setrlimit};
 use tokio::task::LocalSet;
 
-use super::{Samples, Turns};
+use super::{RequestSchedule, Samples};
 use crate::base::diagnostic::Diagnostic;
 use crate::client::{self, Client};
 use crate::cmd::output::write_stderr_line;
@@ -15,7 +15,7 @@ use crate::cmd::output::write_stderr_line;
 /// Runs one worker per client until `turns` is exhausted. Must be called inside a `LocalSet`.
 pub(in crate::cmd::ctl) async fn drive<F>(
     clients: &[Client],
-    turns: &Rc<Turns>,
+    turns: &Rc<RequestSchedule>,
     samples: &Rc<RefCell<Samples>>,
     request: F,
 ) where

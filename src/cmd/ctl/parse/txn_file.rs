@@ -4,7 +4,7 @@ use bytes::Bytes;
 use serde::Deserialize;
 use serde::de::IgnoredAny;
 
-use crate::base::text::yaml::{Entry, Purpose, quoted};
+use crate::base::text::yaml::{DocumentPurpose, YamlEntry, quoted};
 use crate::cmd::config;
 use crate::cmd::ctl::commands::lease::lease_id;
 use crate::cmd::output::decode_base64;
@@ -115,11 +115,11 @@ struct Range {
 
 /// Returns the transaction and its warnings. A `null` gets one, and counts as an absent field.
 pub(crate) fn parse(text: &str) -> Result<(TxnRequest, Vec<String>), String> {
-    let empty_fields = config::check_yaml(text, Purpose::Transaction, 0)?;
+    let empty_fields = config::check_yaml(text, DocumentPurpose::Transaction, 0)?;
     // A generated file has `null` for each field that it does not set. A typed `op: ~` or
     // `value: null` is meant as text.
     let is_json = serde_json::from_str::<IgnoredAny>(text).is_ok();
-    let is_mistake = |Entry { name, value }: &&Entry| {
+    let is_mistake = |YamlEntry { name, value }: &&YamlEntry| {
         let is_list = matches!(&name[..], b"compare" | b"success" | b"failure");
         value.is_blank() || is_list || (!is_json && matches!(&name[..], b"op" | b"value"))
     };
@@ -128,7 +128,7 @@ pub(crate) fn parse(text: &str) -> Result<(TxnRequest, Vec<String>), String> {
         let unknown = config::unknown_field::<Txn>(text);
         return Err(unknown.unwrap_or_else(|| field.empty_error().with_line()));
     }
-    let warning = |Entry { name, value }: &Entry| {
+    let warning = |YamlEntry { name, value }: &YamlEntry| {
         value.error(format!("ignoring {}, because it is null", quoted(name))).with_line()
     };
     let txn: Txn = config::yaml(text)?;

@@ -40,7 +40,7 @@ struct Line {
     request: LineRequest,
 }
 
-impl parser::Tree for Line {}
+impl parser::CommandTree for Line {}
 
 #[derive(Debug, clap::Subcommand)]
 enum LineRequest {

@@ -6,7 +6,7 @@
 use std::ffi::{OsStr, OsString};
 
 /// The keys to watch and the command to run.
-pub(crate) type Split = (Vec<OsString>, Vec<OsString>);
+pub(crate) type SplitWatchArgs = (Vec<OsString>, Vec<OsString>);
 
 const TOO_FEW: &str = "bad number of arguments";
 const CONFLICT: &str = "bad number of arguments (found conflicting environment key)";
@@ -36,7 +36,7 @@ pub(crate) fn of_command(
     argv: &[OsString],
     args: &[OsString],
     named: &Named,
-) -> Result<Split, &'static str> {
+) -> Result<SplitWatchArgs, &'static str> {
     let raw = match argv.iter().position(|word| word == "watch") {
         Some(at) => &argv[at + 1..],
         None => argv,
@@ -73,7 +73,7 @@ pub(crate) fn of_line(
     words: &[OsString],
     args: &[OsString],
     named: &Named,
-) -> Result<Split, &'static str> {
+) -> Result<SplitWatchArgs, &'static str> {
     let separator = words.iter().position(|word| word == "--");
     if separator.is_none() && named.key.is_none() && args.is_empty() {
         return Err(TOO_FEW);
@@ -96,7 +96,7 @@ pub(crate) fn ends_in_separator(words: &[OsString]) -> Result<(), &'static str> 
     }
 }
 
-fn cut(mut all: Vec<OsString>, command: &[OsString]) -> Result<Split, &'static str> {
+fn cut(mut all: Vec<OsString>, command: &[OsString]) -> Result<SplitWatchArgs, &'static str> {
     let first: &OsStr = &command[0];
     let end = all.iter().rposition(|arg| arg == first).ok_or(TOO_FEW)?;
     all.truncate(end);

@@ -7,12 +7,12 @@ use std::time::{Duration, Instant};
 
 use super::attempt_log::{NEVER_READY, balancer_text, log_attempt, target};
 use super::leader::MIN_PROBE_TIMEOUT;
-use super::{Behavior, CommandRuntime, Rpc};
+use super::{Behavior, CommandRuntime, RpcName};
 use crate::base::calendar::Timestamp;
 use crate::base::diagnostic::Diagnostic;
 use crate::base::tls::{CertificateInfo, read_certificates};
 use crate::client::{self, Cause, Client, Identity, LoggedIn};
-use crate::cmd::config::connection::Sources;
+use crate::cmd::config::connection::FlagSources;
 use crate::cmd::ctl::globals::Globals;
 use crate::cmd::ctl::log::{Field, LogLine, client_warns};
 use crate::cmd::output::{OutputOptions, warn, write_stderr_line};
@@ -27,13 +27,13 @@ const LOCAL_READ_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// A client and the runtime that drives it.
 #[derive(Debug)]
-pub(crate) struct Session {
+pub(crate) struct CtlSession {
     pub(crate) mode: Mode,
     pub(crate) behavior: Behavior,
     pub(crate) output: OutputOptions,
     pub(crate) globals: Globals,
     pub(crate) client: Client,
-    pub(super) sources: Sources,
+    pub(super) sources: FlagSources,
     pub(super) logger: &'static str,
     pub(super) read_only_hint: Option<&'static str>,
     pub(super) logs_in: bool,
@@ -42,7 +42,7 @@ pub(crate) struct Session {
     pub(crate) runtime: Rc<CommandRuntime>,
 }
 
-impl Session {
+impl CtlSession {
     pub(crate) fn block_on<F: Future>(&self, work: F) -> F::Output {
         self.runtime.block_on(work)
     }
@@ -81,12 +81,12 @@ impl Session {
             Ok(LoggedIn::NotEnabled) => {
                 let error = "rpc error: code = FailedPrecondition desc = \
                              etcdserver: authentication is not enabled";
-                self.log_attempt(Rpc::AUTHENTICATE, self.client.endpoints().first(), error);
+                self.log_attempt(RpcName::AUTHENTICATE, self.client.endpoints().first(), error);
                 Ok(())
             }
             Ok(_) => Ok(()),
             Err(error) => {
-                Err(self.failed(Rpc::AUTHENTICATE, &error).with_exit(Exit::BadConnection))
+                Err(self.failed(RpcName::AUTHENTICATE, &error).with_exit(Exit::BadConnection))
             }
         }
     }
@@ -114,7 +114,7 @@ impl Session {
     /// Runs a request that etcdctl also sends. Compatibility mode logs a failure as etcdctl does.
     pub(crate) fn run_logged<T>(
         &self,
-        rpc: Rpc,
+        rpc: RpcName,
         request: impl Future<Output = Result<T, client::Error>>,
     ) -> Result<T, Error> {
         self.block_on(self.run_logged_async(rpc, request))
@@ -123,7 +123,7 @@ impl Session {
     /// Like `run_logged`, for use inside the runtime.
     pub(crate) async fn run_logged_async<T>(
         &self,
-        rpc: Rpc,
+        rpc: RpcName,
         request: impl Future<Output = Result<T, client::Error>>,
     ) -> Result<T, Error> {
         self.attempts.store(0, Ordering::Relaxed);
@@ -138,10 +138,10 @@ impl Session {
         self.block_on(self.convert(None, error))
     }
 
-    async fn convert(&self, rpc: Option<Rpc>, error: client::Error) -> Error {
+    async fn convert(&self, rpc: Option<RpcName>, error: client::Error) -> Error {
         let error = self.explained(error).await;
         if matches!(error, client::Error::Login(_)) {
-            return self.failed(Rpc::AUTHENTICATE, &error).with_exit(Exit::BadConnection);
+            return self.failed(RpcName::AUTHENTICATE, &error).with_exit(Exit::BadConnection);
         }
         match rpc {
             Some(rpc) => self.failed(rpc, &error),
@@ -164,7 +164,7 @@ impl Session {
     /// Native mode first finds a member that is current. If there is none, it warns.
     pub(crate) fn run_current<T>(
         &self,
-        rpc: Rpc,
+        rpc: RpcName,
         client: &Client,
         read: impl AsyncFn(&Client) -> Result<T, client::Error>,
     ) -> Result<T, Error> {
@@ -174,7 +174,7 @@ impl Session {
     /// Like `run_current`, and also returns whether it has warned.
     pub(crate) fn run_current_or_local<T>(
         &self,
-        rpc: Rpc,
+        rpc: RpcName,
         client: &Client,
         read: impl AsyncFn(&Client) -> Result<T, client::Error>,
     ) -> Result<(T, bool), Error> {
@@ -234,7 +234,7 @@ impl Session {
     }
 
     /// Logs a failed unary request and converts its error.
-    pub(crate) fn failed(&self, rpc: Rpc, error: &client::Error) -> Error {
+    pub(crate) fn failed(&self, rpc: RpcName, error: &client::Error) -> Error {
         if self.behavior.logs_as_clientv3 {
             let (endpoint, text) = self.attempt(error);
             self.log_attempt(rpc, endpoint.as_ref(), &text);
@@ -335,7 +335,7 @@ impl Session {
     }
 
     /// Logs the last attempt of a call.
-    fn log_attempt(&self, rpc: Rpc, endpoint: Option<&String>, error: &str) {
+    fn log_attempt(&self, rpc: RpcName, endpoint: Option<&String>, error: &str) {
         if !self.behavior.logs_as_clientv3 {
             return;
         }

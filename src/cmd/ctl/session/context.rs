@@ -7,31 +7,31 @@ use std::path::PathBuf;
 use std::time::Instant;
 
 use super::discovery::discover;
-use super::{Behavior, Reach, Session, Setup, empty_target};
-use crate::base::container::{Routes, Workload};
+use super::{Behavior, CtlSession, NeededMembers, Setup, empty_target};
+use crate::base::container::{Workload, WorkloadRoutes};
 use crate::base::excerpt::Url;
 use crate::client::choice::ClusterPin;
 use crate::client::{self, Identity, Tls};
 use crate::cmd::analysis::{KubernetesArgs, KubernetesPrinter};
 use crate::cmd::config::PREFIX;
-use crate::cmd::config::connection::{self, Connection, Setting, Sources};
+use crate::cmd::config::connection::{self, ConnectionSetting, FlagSources, ResolvedConnection};
 use crate::cmd::config::contexts::{ClusterContext, SavedContexts};
 use crate::cmd::config::flag::Flag;
-use crate::cmd::config::variables::{VariableIssue, Variables};
+use crate::cmd::config::variables::{FlagVariables, VariableIssue};
 use crate::cmd::ctl::args::{reject_ignored, warn_ignored};
 use crate::cmd::ctl::effect::Effect;
 use crate::cmd::ctl::globals::Globals;
 use crate::cmd::ctl::log::{Field, LogLine};
 use crate::cmd::output::{
-    Format, Output, OutputOptions, Show, stderr, warn, write_note, write_stderr,
+    Output, OutputFormat, OutputOptions, Show, stderr, warn, write_note, write_stderr,
 };
 use crate::cmd::parser::{Given, Inherited};
 use crate::cmd::{Error, Exit, Mode, formats, password};
-use crate::deployment::{Access, Target};
+use crate::deployment::{AccessTarget, MemberAccess};
 use crate::pb::redact::debug_only;
 
 /// What every command receives: the mode, the global flags and stdout.
-pub(crate) struct Context {
+pub(crate) struct CtlContext {
     pub(crate) mode: Mode,
     pub(crate) behavior: Behavior,
     pub(crate) out: Output,
@@ -42,10 +42,10 @@ pub(crate) struct Context {
     pub(crate) inherited: Inherited,
     /// Every flag on the command line.
     pub(crate) given: Vec<Given>,
-    pub(crate) reach: Reach,
+    pub(crate) reach: NeededMembers,
     pub(crate) effect: Effect,
     /// Where the connection settings came from, after `configure`.
-    pub(crate) sources: Sources,
+    pub(crate) sources: FlagSources,
     /// The quoted flags that select this command's container or Pod, after `configure`.
     pub(super) target_flags: Option<String>,
     /// The quoted flags that reach any other cluster, after `configure`.
@@ -62,9 +62,9 @@ pub(crate) struct Context {
 }
 
 // The command line can hold a password.
-debug_only!(Context: mode, globals);
+debug_only!(CtlContext: mode, globals);
 
-impl Context {
+impl CtlContext {
     pub(crate) fn new(
         mode: Mode,
         words: &[OsString],
@@ -83,9 +83,9 @@ impl Context {
             globals,
             inherited,
             given: Vec::new(),
-            reach: Reach::Any,
+            reach: NeededMembers::Any,
             effect: Effect::Reads,
-            sources: Sources::default(),
+            sources: FlagSources::default(),
             target_flags: None,
             connection_flags: Vec::new(),
             started,
@@ -110,16 +110,23 @@ impl Context {
     fn isolated(globals: Globals, inherited: Inherited) -> Self {
         let mut context = Self::new(Mode::Native, &[], globals, inherited, Vec::new());
         context.behavior.uses_saved_settings = false;
-        Self { reach: Reach::Configured, may_prompt: false, reads_variables: false, ..context }
+        Self {
+            reach: NeededMembers::Configured,
+            may_prompt: false,
+            reads_variables: false,
+            ..context
+        }
     }
 
     /// Creates an isolated context that reaches a member as its own settings describe.
-    pub(crate) fn for_member(access: &Access<'_>) -> Self {
+    pub(crate) fn for_member(access: &MemberAccess<'_>) -> Self {
         let mut globals = Globals::default();
         match &access.target {
-            Target::Endpoint(url) => globals.endpoints = vec![url.address()],
-            Target::Workload(Workload::Container(it)) => globals.container = Some(it.name.clone()),
-            Target::Workload(Workload::Pod(pod)) => {
+            AccessTarget::Endpoint(url) => globals.endpoints = vec![url.address()],
+            AccessTarget::Workload(Workload::Container(it)) => {
+                globals.container = Some(it.name.clone())
+            }
+            AccessTarget::Workload(Workload::Pod(pod)) => {
                 globals.pod = Some(format!("{}/{}", pod.namespace, pod.name));
                 globals.kube_context.clone_from(&pod.context);
             }
@@ -133,13 +140,13 @@ impl Context {
 
     /// Creates an isolated context with only the settings of `cluster`.
     pub(crate) fn trial(&self, cluster: &ClusterContext) -> Result<Self, Error> {
-        let Connection { flags: mut inherited, password, .. } =
+        let ResolvedConnection { flags: mut inherited, password, .. } =
             connection::resolve_alone(cluster, &self.inherited)?;
         if let Some(password) = password {
             password.read_into(&mut inherited, true)?;
         }
         let globals = Globals::default().with(&inherited.given)?;
-        Ok(Self { reach: Reach::Any, ..Self::isolated(globals, inherited) })
+        Ok(Self { reach: NeededMembers::Any, ..Self::isolated(globals, inherited) })
     }
 
     /// Returns the start of the command plus `--command-timeout`.
@@ -205,7 +212,8 @@ impl Context {
     /// Like `configure`, but does not warn about the variables in `known`.
     pub(crate) fn configure_knowing(&mut self, known: &[&str]) -> Result<Setup, Error> {
         self.check_surplus()?;
-        let Connection { flags: inherited, context, guard, origin, .. } = self.resolve(known)?;
+        let ResolvedConnection { flags: inherited, context, guard, origin, .. } =
+            self.resolve(known)?;
         let implicit = inherited.given.iter().filter(|it| !self.inherited.given.contains(it));
         let mut globals = self.globals.clone().with(implicit)?.without_empty();
         if globals.debug {
@@ -226,7 +234,7 @@ impl Context {
         self.reject_lone_key(&tls)?;
         if !globals.discovery_srv.is_empty() {
             globals.endpoints = discover(&globals, &mut tls, self.behavior)
-                .map_err(|error| error.suspect(&[Setting::Endpoints]))?;
+                .map_err(|error| error.suspect(&[ConnectionSetting::Endpoints]))?;
         }
         let identity = self.identity(&globals)?;
         let output = OutputOptions { hex: globals.hex, ..self.output_in(&globals.write_out)? };
@@ -245,7 +253,7 @@ impl Context {
             read_only: guard.read_only.map(|name| format!("context {name}")),
             read_only_hint: None,
             needs_proof: self.effect == Effect::ChangesCluster,
-            routes: Routes::default(),
+            routes: WorkloadRoutes::default(),
             expected_members: BTreeMap::new(),
         };
         if let Some(name) = &context {
@@ -270,18 +278,18 @@ impl Context {
     }
 
     /// Merges the variables and the saved context into the flags, and reads the password.
-    fn resolve(&mut self, known: &[&str]) -> Result<Connection, Error> {
+    fn resolve(&mut self, known: &[&str]) -> Result<ResolvedConnection, Error> {
         let variables = if self.reads_variables {
-            Variables::read(&self.inherited, known)
+            FlagVariables::read(&self.inherited, known)
         } else {
-            Variables::default()
+            FlagVariables::default()
         };
         for issue in &variables.issues {
             self.report_variable(issue)?;
         }
         if !self.behavior.uses_saved_settings {
             let flags = variables.added_to(&self.inherited);
-            return Ok(Connection { flags, ..Connection::default() });
+            return Ok(ResolvedConnection { flags, ..ResolvedConnection::default() });
         }
         let mut overrides = Vec::from_iter(variables.describe_overridden());
         let mut connection =
@@ -443,15 +451,15 @@ impl Context {
             configured_endpoints: endpoints.clone(),
             globals: Globals { endpoints, context: String::new(), ..self.globals.clone() },
             inherited: self.inherited.clone(),
-            sources: Sources::default(),
-            output: OutputOptions::of(Format::Simple),
+            sources: FlagSources::default(),
+            output: OutputOptions::of(OutputFormat::Simple),
             tls,
             identity,
             pin: ClusterPin::strict(|message| warn(message)),
             read_only: None,
             read_only_hint: None,
             needs_proof: true,
-            routes: Routes::default(),
+            routes: WorkloadRoutes::default(),
             expected_members: BTreeMap::new(),
         }
     }
@@ -477,7 +485,7 @@ impl Context {
     }
 
     /// Configures and connects in one step.
-    pub(crate) fn connect(&mut self) -> Result<Session, Error> {
+    pub(crate) fn connect(&mut self) -> Result<CtlSession, Error> {
         let setup = self.configure()?;
         setup.connect(&setup.globals.endpoints)
     }
@@ -529,7 +537,7 @@ mod tests {
     #[test]
     fn printed_command_names_the_default_endpoint() {
         let line = Inherited::default();
-        let setup = Context::isolated(Globals::default(), line.clone()).configure().unwrap();
+        let setup = CtlContext::isolated(Globals::default(), line.clone()).configure().unwrap();
         assert_eq!(setup.quoted_connection_flags(&line), ["--endpoints=127.0.0.1:2379"]);
     }
 }

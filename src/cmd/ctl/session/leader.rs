@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use tokio::task::JoinSet;
 
-use super::Session;
+use super::CtlSession;
 use crate::client::{Client, Error};
 use crate::cmd::output::write_note;
 
@@ -14,7 +14,7 @@ const MONITOR_INTERVAL: Duration = Duration::from_secs(10);
 
 /// In native mode, reports when no reachable endpoint has a leader. Without the note, a stalled
 /// command looks like an idle one. `subject` names the command, as in "the watch".
-pub(crate) async fn monitor_leader(session: &Session, subject: &str) -> Infallible {
+pub(crate) async fn monitor_leader(session: &CtlSession, subject: &str) -> Infallible {
     if !session.behavior.checks_leader {
         return std::future::pending().await;
     }

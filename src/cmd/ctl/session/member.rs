@@ -6,13 +6,13 @@ use std::time::{Duration, Instant};
 
 use futures_util::future::join_all;
 
-use super::{Session, Setup};
+use super::{CtlSession, Setup};
 use crate::base::go;
 use crate::client::Identity;
 use crate::client::members::{SelectError, Topology, select};
 use crate::client::reconfigure::RETRY_INTERVAL;
 use crate::cmd::{Error, Mode};
-use crate::ops::survey::{Liveness, Probe, is_cut_off};
+use crate::ops::survey::{Liveness, MemberProbe, is_cut_off};
 use crate::pb::etcdserverpb::MemberListRequest;
 
 /// Keeps a dead endpoint from using up the long timeout of a command such as `defrag`.
@@ -40,7 +40,11 @@ impl MemberRef {
     }
 
     /// Returns the ID. A new member has no name until it starts, so this retries `until` then.
-    pub(crate) fn resolve(&self, session: &Session, until: Option<Instant>) -> Result<u64, Error> {
+    pub(crate) fn resolve(
+        &self,
+        session: &CtlSession,
+        until: Option<Instant>,
+    ) -> Result<u64, Error> {
         let (name, as_id) = match self {
             Self::Id(id) => return Ok(*id),
             Self::Name { name, as_id } => (name, *as_id),
@@ -84,7 +88,7 @@ impl Setup {
         Ok(())
     }
 
-    fn member_endpoints(&self, session: &Session) -> Result<Vec<(String, u64)>, Error> {
+    fn member_endpoints(&self, session: &CtlSession) -> Result<Vec<(String, u64)>, Error> {
         let deadline = Instant::now() + session.timeout();
         session.block_on(async {
             session.wait_until_ready().await?;
@@ -102,7 +106,7 @@ impl Setup {
     /// The inner error says that a member is unreachable.
     async fn locate_members(
         &self,
-        session: &Session,
+        session: &CtlSession,
     ) -> Result<Result<Vec<(String, u64)>, Error>, Error> {
         let client = session.client.within(session.timeout().min(MAX_LOOKUP_TIMEOUT));
         let client = client.wait_for_ready(false);
@@ -143,14 +147,14 @@ impl Setup {
 ///
 /// A login goes through raft, so it fails on a learner, and on a voter that does not work.
 async fn borrow_login(
-    session: &Session,
+    session: &CtlSession,
     name: &str,
     endpoint: &str,
     id: u64,
 ) -> Result<Option<String>, Error> {
     let client = session.client.within(session.timeout().min(MAX_LOOKUP_TIMEOUT));
     if client.login_token().is_none()
-        || Probe::new(&client, id, name, endpoint).liveness().await == Liveness::Works
+        || MemberProbe::new(&client, id, name, endpoint).liveness().await == Liveness::Works
     {
         return Ok(None);
     }

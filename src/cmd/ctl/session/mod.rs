@@ -14,9 +14,9 @@
 //! |---|---|
 //! | `Mode` | Native or compatibility mode. A command matches on it only if its whole flow differs. |
 //! | `Behavior` | One boolean for each difference between the modes that many commands share, such as `logs_in_early` |
-//! | `Context` | The mode, the global flags as typed, and stdout. It is unrelated to a *saved context*, which is a named set of connection flags. |
+//! | `CtlContext` | The mode, the global flags as typed, and stdout. It is unrelated to a *saved context*, which is a named set of connection flags. |
 //! | `Setup` | The resolved endpoints, TLS files, login and output format |
-//! | `Session` | The client, and the runtime that drives it |
+//! | `CtlSession` | The client, and the runtime that drives it |
 
 mod attempt_log;
 mod behavior;
@@ -36,13 +36,13 @@ mod targets;
 mod workload;
 
 pub(crate) use behavior::Behavior;
-pub(crate) use call::Session;
-pub(crate) use context::Context;
+pub(crate) use call::CtlSession;
+pub(crate) use context::CtlContext;
 pub(crate) use leader::{diagnose_no_leader, monitor_leader};
 pub(crate) use member::MemberRef;
-pub(crate) use rpc::Rpc;
+pub(crate) use rpc::RpcName;
 pub(crate) use runtime::{CommandRuntime, runtime};
 pub(crate) use setup::Setup;
 pub(crate) use source::verdict;
-pub(crate) use targets::Target;
-pub(crate) use workload::Reach;
+pub(crate) use targets::TargetEndpoint;
+pub(crate) use workload::NeededMembers;

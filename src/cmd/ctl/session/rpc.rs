@@ -2,9 +2,9 @@
 
 /// The RPC that etcdctl names in its log when a request fails.
 #[derive(Debug, Clone, Copy)]
-pub(crate) struct Rpc(&'static str);
+pub(crate) struct RpcName(&'static str);
 
-impl Rpc {
+impl RpcName {
     pub(crate) const COMPACT: Self = Self("KV/Compact");
     pub(crate) const DELETE_RANGE: Self = Self("KV/DeleteRange");
     pub(crate) const PUT: Self = Self("KV/Put");

@@ -8,15 +8,15 @@ use std::sync::Arc;
 use std::sync::atomic::AtomicU32;
 
 use super::attempt_log::{DEFAULT_LOGGER, retry_logger, target};
-use super::{Behavior, CommandRuntime, Session, runtime};
-use crate::base::container::{Routes, Workload};
+use super::{Behavior, CommandRuntime, CtlSession, runtime};
+use crate::base::container::{Workload, WorkloadRoutes};
 use crate::base::excerpt::Url;
 use crate::base::text::shell;
 use crate::base::tls::{self, PemFile};
 use crate::client::choice::ClusterPin;
 use crate::client::{self, Client, Config, Endpoint, Identity, Keepalive, Proxy, Tls};
 use crate::cmd::compat::go_error;
-use crate::cmd::config::connection::{Setting, Sources};
+use crate::cmd::config::connection::{ConnectionSetting, FlagSources};
 use crate::cmd::config::flag::Flag;
 use crate::cmd::ctl::globals::Globals;
 use crate::cmd::ctl::log::check_client_level;
@@ -32,7 +32,7 @@ pub(crate) struct Setup {
     pub(crate) globals: Globals,
     /// The inherited flags, including those that variables set.
     pub(crate) inherited: Inherited,
-    pub(super) sources: Sources,
+    pub(super) sources: FlagSources,
     pub(crate) output: OutputOptions,
     /// The endpoints before `--member` replaced them.
     pub(crate) configured_endpoints: Vec<String>,
@@ -47,7 +47,7 @@ pub(crate) struct Setup {
     /// The etcd at a guessed address of a container or a Pod must be known to be the right one.
     pub(super) needs_proof: bool,
     /// The containers or Pods behind the endpoints, with `--container` or `--pod`.
-    pub(crate) routes: Routes,
+    pub(crate) routes: WorkloadRoutes,
     /// The member that `--member` chose at each endpoint.
     pub(super) expected_members: BTreeMap<String, u64>,
 }
@@ -103,7 +103,7 @@ impl Setup {
     }
 
     /// Creates a session. In compatibility mode it also logs in, as clientv3 does.
-    pub(crate) fn connect(&self, endpoints: &[String]) -> Result<Session, Error> {
+    pub(crate) fn connect(&self, endpoints: &[String]) -> Result<CtlSession, Error> {
         let session = self.anonymous(endpoints, &runtime()?, "etcd-client")?;
         session.log_in()?;
         Ok(session)
@@ -115,7 +115,7 @@ impl Setup {
         endpoints: &[String],
         runtime: &Rc<CommandRuntime>,
         logger: &'static str,
-    ) -> Result<Session, Error> {
+    ) -> Result<CtlSession, Error> {
         if self.behavior.logs_as_clientv3 && logger == DEFAULT_LOGGER {
             check_client_level();
         }
@@ -135,9 +135,9 @@ impl Setup {
         let sources = if endpoints.iter().any(|it| self.configured_endpoints.contains(it)) {
             self.sources.clone()
         } else {
-            self.sources.clone().without(Setting::Endpoints)
+            self.sources.clone().without(ConnectionSetting::Endpoints)
         };
-        Ok(Session {
+        Ok(CtlSession {
             sources,
             mode: self.mode,
             behavior: self.behavior,

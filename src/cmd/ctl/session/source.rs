@@ -1,26 +1,26 @@
-//! Opens the cluster as a [`Source`](crate::keys::analysis::Source).
+//! Opens the cluster as a [`KeySource`](crate::keys::analysis::KeySource).
 
-use super::Session;
+use super::CtlSession;
 use crate::cmd::ctl::commands::export::explain;
 use crate::cmd::{Error, Exit};
-use crate::keys::analysis::{Selector, SourceError};
+use crate::keys::analysis::{KeySelector, SourceError};
 use crate::ops::analysis::{AnalysisError, ClusterSource, readable_keys};
 use crate::pb::errors;
 
-impl Session {
+impl CtlSession {
     /// Opens the cluster at a revision. 0 means the current one.
     pub(crate) fn source(
         &self,
-        selector: &Selector,
+        selector: &KeySelector,
         revision: i64,
     ) -> Result<ClusterSource<'_>, Error> {
         ClusterSource::open(self.client_with_timeout(), &self.runtime, selector, revision)
             .map_err(|error| self.explain_read(error, selector))
     }
 
-    /// Like [`Session::explain`]. If permission was denied, it names the keys that were selected
+    /// Like [`CtlSession::explain`]. If permission was denied, it names the keys that were selected
     /// and the keys that the user can read.
-    pub(crate) fn explain_read(&self, error: SourceError, selector: &Selector) -> Error {
+    pub(crate) fn explain_read(&self, error: SourceError, selector: &KeySelector) -> Error {
         let is_denied = matches!(&error, SourceError::Read(error)
             if matches!(error.downcast_ref(), Some(AnalysisError::Rpc(error))
                 if error.is(errors::PERMISSION_DENIED)));

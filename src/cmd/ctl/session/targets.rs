@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use super::{CommandRuntime, Context, Rpc, Setup};
+use super::{CommandRuntime, CtlContext, RpcName, Setup};
 use crate::base::diagnostic::Diagnostic;
 use crate::client::Cause;
 use crate::client::members::{OUTSIDE_HINT, Topology, display_name, is_outside};
@@ -12,7 +12,7 @@ use crate::pb::etcdserverpb::{Member, MemberListRequest, ResponseHeader};
 
 /// An endpoint to act on.
 #[derive(Debug)]
-pub(crate) struct Target {
+pub(crate) struct TargetEndpoint {
     /// For a member without any URL, this is its name.
     pub(crate) endpoint: String,
     /// The member that must answer there. Only `--cluster` in native mode sets it.
@@ -25,7 +25,7 @@ pub(crate) struct Target {
     pub(crate) is_busy: bool,
 }
 
-impl Target {
+impl TargetEndpoint {
     fn at(endpoint: String) -> Self {
         Self { endpoint, member: None, problem: None, is_out_of_reach: false, is_busy: false }
     }
@@ -67,11 +67,11 @@ impl Setup {
         &mut self,
         cluster: bool,
         runtime: &Rc<CommandRuntime>,
-        context: &mut Context,
-    ) -> Result<Vec<Target>, Error> {
+        context: &mut CtlContext,
+    ) -> Result<Vec<TargetEndpoint>, Error> {
         self.open_targets(cluster)?;
         if !cluster {
-            return Ok(self.globals.endpoints.iter().cloned().map(Target::at).collect());
+            return Ok(self.globals.endpoints.iter().cloned().map(TargetEndpoint::at).collect());
         }
         // As in etcdctl, the message size limits do not apply to the member list.
         let mut lists = self.clone();
@@ -80,7 +80,7 @@ impl Setup {
         session.log_in().map_err(|failure| failure.with_exit(Exit::Error))?;
         let client = session.client.within(session.timeout());
         let request = MemberListRequest { linearizable: true };
-        let reply = session.run_logged(Rpc::MEMBER_LIST, async {
+        let reply = session.run_logged(RpcName::MEMBER_LIST, async {
             match self.mode {
                 Mode::Compat => client.member_list(request).await,
                 Mode::Native => client.real_member_list(request).await,
@@ -97,7 +97,7 @@ impl Setup {
                 self.identity = context.identity(&self.globals)?;
             }
             let urls = list.members.into_iter().flat_map(|member| member.client_ur_ls);
-            return Ok(urls.map(Target::at).collect());
+            return Ok(urls.map(TargetEndpoint::at).collect());
         }
         let located = session.run(Topology::locate_all(&client, list))?;
         let is_outside = is_outside(located.iter().map(|(_, location)| location));
@@ -105,7 +105,7 @@ impl Setup {
             let text = "this machine is outside the cluster's network, so it cannot use the members' own URLs";
             write_stderr_line(Diagnostic::warning(text).hint(OUTSIDE_HINT));
         }
-        let targets = located.into_iter().map(|(member, location)| Target {
+        let targets = located.into_iter().map(|(member, location)| TargetEndpoint {
             is_out_of_reach: is_outside && location.is_out_of_reach(),
             is_busy: matches!(location.cause, Some(Cause::Pending(_))),
             endpoint: Some(location.endpoint)

@@ -2,8 +2,10 @@
 
 use std::time::Duration;
 
-use super::{Context, Session, Setup, runtime};
-use crate::base::container::{self, Origin, Selector, Service, Unconfirmed, Workload};
+use super::{CtlContext, CtlSession, Setup, runtime};
+use crate::base::container::{
+    self, EtcdService, Unconfirmed, Workload, WorkloadOrigin, WorkloadSelector,
+};
 use crate::base::excerpt::Url;
 use crate::base::text::host::is_loopback;
 use crate::base::text::shell::quote;
@@ -15,11 +17,11 @@ use crate::cmd::rpc_error::needs_leader;
 use crate::cmd::workload::{report_choice, runner};
 use crate::cmd::{Error, Exit, Mode};
 use crate::deployment::server_config::Flag as ServerFlag;
-use crate::deployment::{self, PATIENCE, Root};
+use crate::deployment::{self, NodeRoot, PATIENCE};
 
 /// The members that a command needs. Each Pod costs one kubectl process.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Reach {
+pub(crate) enum NeededMembers {
     /// The command acts on each of its endpoints, so only `--cluster` adds the other members.
     Named,
     /// The command is short, so it needs the others only if the named member does not serve.
@@ -30,7 +32,7 @@ pub(crate) enum Reach {
     Configured,
 }
 
-impl Context {
+impl CtlContext {
     /// Returns the start of a printed command, which reaches the same cluster from any shell.
     pub(crate) fn program(&self) -> String {
         match (&self.target_flags, self.mode) {
@@ -70,24 +72,28 @@ impl Setup {
 
     pub(super) fn reach_workload(
         &mut self,
-        selector: &Selector,
-        origin: &Origin,
-        reach: Reach,
+        selector: &WorkloadSelector,
+        origin: &WorkloadOrigin,
+        reach: NeededMembers,
     ) -> Result<(), Error> {
         let mut runner = runner();
         if self.inherited.has(Flag::DialTimeout) && !self.globals.dial_timeout.wait().is_zero() {
             runner.timeout = self.globals.dial_timeout.wait();
         }
         let reach = match reach {
-            Reach::Named | Reach::Any if !self.globals.member.is_empty() => Reach::All,
+            NeededMembers::Named | NeededMembers::Any if !self.globals.member.is_empty() => {
+                NeededMembers::All
+            }
             reach => reach,
         };
         // Only a long command looks up its target again much later.
-        let pins = reach != Reach::Any || self.globals.wait_for_ready;
+        let pins = reach != NeededMembers::Any || self.globals.wait_for_ready;
         let workload = selector.find(origin, pins, runner).map_err(|it| self.lookup_error(it))?;
         report_choice(&workload);
         self.add_services([deployment::target_service(workload)]);
-        if reach == Reach::Named || (reach == Reach::Any && self.named_member_serves()?) {
+        if reach == NeededMembers::Named
+            || (reach == NeededMembers::Any && self.named_member_serves()?)
+        {
             return Ok(());
         }
         self.add_peers(reach)
@@ -110,18 +116,18 @@ impl Setup {
         if !self.globals.member.is_empty() {
             return Ok(());
         }
-        if cluster { self.add_peers(Reach::All) } else { self.open_routes() }
+        if cluster { self.add_peers(NeededMembers::All) } else { self.open_routes() }
     }
 
     /// Also makes the endpoints those of the routes.
-    pub(super) fn add_services(&mut self, services: impl IntoIterator<Item = Service>) {
+    pub(super) fn add_services(&mut self, services: impl IntoIterator<Item = EtcdService>) {
         let unconfirmed = if self.needs_proof {
             Unconfirmed::Refuse
         } else {
             Unconfirmed::Warn(|text| warn(text))
         };
         services.into_iter().for_each(|service| self.routes.add(service, unconfirmed));
-        self.globals.endpoints = self.routes.services().map(Service::endpoint).collect();
+        self.globals.endpoints = self.routes.services().map(EtcdService::endpoint).collect();
         self.configured_endpoints = self.globals.endpoints.clone();
     }
 
@@ -143,7 +149,7 @@ impl Setup {
     }
 }
 
-impl Session {
+impl CtlSession {
     /// Returns the hint for a failure to connect to a container or a Pod.
     pub(super) fn workload_hint(&self, error: &client::Error) -> Option<String> {
         let failures = error.failures();
@@ -190,7 +196,7 @@ impl Session {
             return None;
         }
         let command = "`sudo ekctl context import";
-        if let Some(Service { workload, .. }) = self.client.service_at(&failure.endpoint) {
+        if let Some(EtcdService { workload, .. }) = self.client.service_at(&failure.endpoint) {
             let is_local = matches!(workload, Workload::Container(_));
             let settings = deployment::load_workload(workload).ok()?;
             if !is_local || deployment::tls_flags(&settings).is_none() {
@@ -206,7 +212,7 @@ impl Session {
             let url = Endpoint::of(url);
             url.port() == used.port() && (url.name == used.name || is_loopback(&used.name))
         };
-        let is_own = match deployment::discover(&Root::default()) {
+        let is_own = match deployment::discover(&NodeRoot::default()) {
             Ok(settings) => {
                 settings.is_set(ServerFlag::CertFile)
                     && settings.urls(ServerFlag::AdvertiseClientUrls).iter().any(is_used)

@@ -11,7 +11,7 @@ use serde::{Deserialize, Serialize};
 use crate::base::diagnostic::Diagnostic;
 use crate::inspect::{Database, Opening};
 use crate::recovery::{self, source};
-use crate::server::{self, Node};
+use crate::server::{self, ServerNode};
 use crate::store::ReplayEnd;
 use crate::store::auth::{AuthState, ROOT};
 
@@ -31,7 +31,7 @@ impl InstanceLogin {
     /// directory for a copy of the old store.
     pub(super) fn check(
         &self,
-        backup: &Node,
+        backup: &ServerNode,
         has_certificate: bool,
         temporary: &Path,
     ) -> Result<Option<String>, String> {
@@ -89,7 +89,7 @@ impl RootLogin {
     /// Returns `None` if the store is unreadable. Its last changes can be only in the WAL.
     fn read(data_dir: &Path, temporary: &Path) -> Option<Self> {
         let opening = &Opening { temporary: temporary.to_owned(), ..Opening::default() };
-        let input = recovery::Input { path: data_dir, wal_dir: None, opening };
+        let input = recovery::RecoveryInput { path: data_dir, wal_dir: None, opening };
         let replayed = source::replay(input, ReplayEnd::Last).ok()?;
         let (auth, _) = AuthState::load(Database::of(&*replayed.image).ok()?.tx()).ok()?;
         Some(Self::of(&auth))

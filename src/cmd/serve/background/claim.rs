@@ -21,9 +21,9 @@ use super::seed_change::{needs_new_store, reset_hint};
 use super::setting_map::SettingMap;
 use super::spec::InstanceSpec;
 use crate::cmd::serve::temporary_dir;
-use crate::deployment::server_config::{Flag, Values};
+use crate::deployment::server_config::{Flag, FlagValues};
 use crate::format::data_dir::{GITIGNORE, LOCK_FILE, LOG_FILE, layout};
-use crate::maintain::{AtomicFile, Owner, is_at};
+use crate::maintain::{AtomicFile, FileOwner, is_at};
 use crate::server::{self, OwnedDirectory};
 
 /// The directory is usually in a project, and can hold a password.
@@ -53,7 +53,7 @@ pub(super) struct Claim {
 
 impl Claim {
     /// Waits for a server that is starting or stopping. Only `ekd start` accepts a ready one.
-    pub(super) fn acquire(values: &Values, launcher: &Launcher) -> Result<Claimed, Error> {
+    pub(super) fn acquire(values: &FlagValues, launcher: &Launcher) -> Result<Claimed, Error> {
         let is_start = launcher.is_start;
         let directory = values.data_dir();
         let is_temporary = values.is_temporary();
@@ -178,7 +178,7 @@ impl Drop for Claim {
 }
 
 /// A repeated start must not pass off an earlier version of `--from` as the current one.
-fn check_current(values: &Values, record: &Record) -> Result<(), Error> {
+fn check_current(values: &FlagValues, record: &Record) -> Result<(), Error> {
     let Some(input) = values.path(Flag::From) else { return Ok(()) };
     let reason = match (&record.input_version, input_version(values)) {
         (Some(loaded), Some(current)) if !is_stream(&input) => {
@@ -234,7 +234,7 @@ pub(super) fn remove_unused(directory: &Path) {
 }
 
 /// `--from` must not modify its input.
-fn check_backup(values: &Values, directory: &Path) -> Result<(), Error> {
+fn check_backup(values: &FlagValues, directory: &Path) -> Result<(), Error> {
     let backup = values.path(Flag::From).and_then(|path| path.canonicalize().ok());
     let own = directory.canonicalize().or_else(|_| std::path::absolute(directory));
     if backup.zip(own.ok()).is_some_and(|(backup, own)| own.starts_with(backup)) {
@@ -271,6 +271,6 @@ pub(super) fn open_private(directory: &Path, name: &str) -> io::Result<File> {
         Err(error) if error.kind() == ErrorKind::AlreadyExists => return options.open(&path),
         file => file?,
     };
-    Owner::of_target(directory).map_or(Ok(()), |owner| owner.take_file(&file))?;
+    FileOwner::of_target(directory).map_or(Ok(()), |owner| owner.take_file(&file))?;
     Ok(file)
 }

@@ -30,11 +30,11 @@ use crate::cmd::serve::credentials::Credentials;
 use crate::cmd::serve::entry::{print, print_error};
 use crate::cmd::serve::error::Error;
 use crate::cmd::serve::log::{self, Log};
-use crate::cmd::serve::settings::Settings;
+use crate::cmd::serve::settings::ServeSettings;
 use crate::cmd::serve::{context_note, data_dir};
 use crate::cmd::{Exit, config};
 use crate::deployment::server_config::rules::log_outputs;
-use crate::deployment::server_config::{Flag, Values};
+use crate::deployment::server_config::{Flag, FlagValues};
 use crate::server::{GRACE, OwnedDirectory};
 
 /// Marks the second process.
@@ -107,7 +107,7 @@ impl Detached {
     /// Claims the directory, and leaves only files in `--log-outputs`. Call this before starting
     /// any thread.
     pub(in crate::cmd::serve) fn prepare(
-        values: &mut Values,
+        values: &mut FlagValues,
         launcher: &Launcher,
         spec: InstanceSpec,
         is_restart: bool,
@@ -196,7 +196,7 @@ impl Detached {
         endpoint: &str,
         credentials: &Credentials,
         handover: &Handover,
-        settings: &Settings,
+        settings: &ServeSettings,
     ) -> io::Result<()> {
         let mut launcher = File::from(io::stdout().as_fd().try_clone_to_owned()?);
         let null = File::open("/dev/null")?;
@@ -246,7 +246,7 @@ impl Detached {
     }
 }
 
-fn claim_directory(values: &Values, launcher: &Launcher) -> Result<Claimed, String> {
+fn claim_directory(values: &FlagValues, launcher: &Launcher) -> Result<Claimed, String> {
     let directory = values.data_dir();
     if directory.is_file() {
         return Err(Error::NotDirectory(directory).diagnostic().to_string());

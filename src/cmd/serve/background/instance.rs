@@ -19,7 +19,7 @@ use super::spec::InstanceSpec;
 use crate::base::text::shell::quote_path;
 use crate::cmd::serve::data_dir::entries;
 use crate::format::data_dir::{INSTANCE_FILE, layout};
-use crate::maintain::{AtomicFile, Owner};
+use crate::maintain::{AtomicFile, FileOwner};
 use crate::server::wal_member_id;
 
 const MAX_BYTES: u64 = 1 << 20;
@@ -165,7 +165,7 @@ impl Instance {
         let (file, _) =
             AtomicFile::create_named(&directory.join(INSTANCE_FILE), AtomicFile::PRIVATE)?;
         // If root serves the store of another user, the record stays with that store.
-        let mut file = file.owned_by(Owner::of_target(&directory.join(layout::SNAP)));
+        let mut file = file.owned_by(FileOwner::of_target(&directory.join(layout::SNAP)));
         file.write_all(&serde_json::to_vec_pretty(self)?)?;
         file.rename()?;
         Ok(Unsynced(Some(file)))

@@ -17,14 +17,14 @@ use crate::base::diagnostic::Diagnostic;
 use crate::base::text::shell::{quote, quote_path};
 use crate::cmd::serve::data_dir::has_store;
 use crate::cmd::serve::load::Loader;
-use crate::cmd::serve::settings::Settings;
-use crate::deployment::server_config::ignored::{self, Harm, is_same_path};
-use crate::deployment::server_config::{Flag, Kind, Values};
+use crate::cmd::serve::settings::ServeSettings;
+use crate::deployment::server_config::ignored::{self, IgnoredHarm, is_same_path};
+use crate::deployment::server_config::{Flag, FlagKind, FlagValues};
 use crate::format::data_dir::layout;
 use crate::server::PASSWORD_FILE;
 
 /// The settings of one `ekd start`.
-pub(in crate::cmd::serve) struct Memory {
+pub(in crate::cmd::serve) struct StartSettings {
     pub(in crate::cmd::serve) spec: InstanceSpec,
     /// The settings that come from the last start.
     recalled: SettingMap,
@@ -36,14 +36,14 @@ pub(in crate::cmd::serve) struct Memory {
     is_read_only: bool,
 }
 
-impl Memory {
+impl StartSettings {
     /// Loads `flags` again, together with the remembered settings. `values` is the result without
     /// them, and selects the directory.
     ///
     /// This changes the working directory if a remembered config file has relative paths elsewhere.
     pub(in crate::cmd::serve) fn recall(
-        mut flags: Values,
-        values: &mut Values,
+        mut flags: FlagValues,
+        values: &mut FlagValues,
         loader: &Loader,
     ) -> Result<Self, String> {
         let directory = PathBuf::from(absolute(values.data_dir()));
@@ -102,8 +102,8 @@ impl Memory {
     /// Returns the remembered settings as flags, if there are any.
     pub(in crate::cmd::serve) fn describe(&self) -> Option<String> {
         let describe = |(flag, value): (Flag, &str)| match flag.kind() {
-            Kind::Bool if value == "true" => format!("--{flag}"),
-            Kind::Bool => format!("--{flag}={value}"),
+            FlagKind::Bool if value == "true" => format!("--{flag}"),
+            FlagKind::Bool => format!("--{flag}={value}"),
             _ => format!("--{flag} {}", quote(value)),
         };
         // A piped seed is remembered only so that `ekd reset` can ask for it.
@@ -115,7 +115,7 @@ impl Memory {
 
     /// Keeps the ports that the system has chosen. A user who asks again for any free port gets
     /// another one if necessary.
-    pub(in crate::cmd::serve) fn apply(&self, settings: &mut Settings) {
+    pub(in crate::cmd::serve) fn apply(&self, settings: &mut ServeSettings) {
         // The user may have disabled authentication, but another store must not lose its login.
         settings.is_auto_auth_repeated &= self.has_own_store;
         settings.keep_ports(&self.spec.ports);
@@ -126,7 +126,7 @@ impl Memory {
     /// Records a server that is ready. `is_created` says that this start has created the store.
     pub(in crate::cmd::serve) fn save(
         &self,
-        settings: &Settings,
+        settings: &ServeSettings,
         endpoint: &str,
         log: &str,
         is_created: bool,
@@ -148,7 +148,7 @@ impl Memory {
     }
 
     /// Records only that a start, which has failed afterwards, has created the store.
-    pub(in crate::cmd::serve) fn save_creation(&self, settings: &Settings) {
+    pub(in crate::cmd::serve) fn save_creation(&self, settings: &ServeSettings) {
         let directory = settings.options.data_dir.as_path();
         let instance = Instance {
             generated: generated(settings, true),
@@ -165,7 +165,7 @@ impl Memory {
     }
 }
 
-fn generated(settings: &Settings, is_created: bool) -> BTreeSet<String> {
+fn generated(settings: &ServeSettings, is_created: bool) -> BTreeSet<String> {
     let certificates = settings.tls.as_ref().and_then(|tls| tls.generated_directory(Path::new("")));
     let is_seeded = is_created && (settings.auto_auth || settings.seed.path.is_some());
     let mut paths = Vec::from_iter(certificates);
@@ -179,8 +179,8 @@ fn generated(settings: &Settings, is_created: bool) -> BTreeSet<String> {
 fn read(
     directory: &Path,
     given: &SettingMap,
-    values: &Values,
-    flags: &mut Values,
+    values: &FlagValues,
+    flags: &mut FlagValues,
 ) -> Result<Instance, String> {
     match Instance::read(directory).map_err(refusal)? {
         Stored::Missing => Ok(Instance::default()),
@@ -216,9 +216,9 @@ pub(super) fn relocated(mut last: Instance, directory: &Path) -> Instance {
     last
 }
 
-fn lost_protection(claimed: &SettingMap, given: &SettingMap, values: &Values) -> Option<Flag> {
+fn lost_protection(claimed: &SettingMap, given: &SettingMap, values: &FlagValues) -> Option<Flag> {
     let is_lost = |flag, value| {
-        flag == Flag::ConfigFile || ignored::harm(values, flag, value) == Some(Harm::Always)
+        flag == Flag::ConfigFile || ignored::harm(values, flag, value) == Some(IgnoredHarm::Always)
     };
     claimed
         .iter()

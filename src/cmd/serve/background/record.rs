@@ -16,7 +16,7 @@ use super::setting_map::SettingMap;
 use super::spec::InstanceSpec;
 use crate::backup::split_location;
 use crate::base::sha256::Sha256;
-use crate::deployment::server_config::{Flag, Property, Values};
+use crate::deployment::server_config::{Flag, FlagValues, Property};
 
 #[derive(Serialize, Deserialize)]
 pub(super) struct Record {
@@ -102,7 +102,7 @@ impl Record {
     }
 
     /// Returns the flags in which a start with `values` would differ from the running server.
-    pub(super) fn differences(&self, values: &Values) -> Vec<Flag> {
+    pub(super) fn differences(&self, values: &FlagValues) -> Vec<Flag> {
         let mut flags = self.flags.diff(&SettingMap::effective(values));
         flags.retain(|&flag| {
             let is_used_up =
@@ -118,7 +118,7 @@ impl Record {
 /// Returns a text that changes with the input of `--seed` or `--from`.
 ///
 /// Returns `None` for a URL, and for a pipe, which can be read only once.
-pub(super) fn input_version(values: &Values) -> Option<String> {
+pub(super) fn input_version(values: &FlagValues) -> Option<String> {
     let Some(seed) = values.path(Flag::Seed) else {
         return backup_version(split_location(&values.path(Flag::From)?).0);
     };

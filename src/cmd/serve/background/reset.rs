@@ -30,13 +30,13 @@ use crate::cmd::Exit;
 use crate::cmd::serve::data_dir::has_store;
 use crate::cmd::serve::seed::root_password_in;
 use crate::cmd::serve::temporary_dir::{DATA_DIR, RESET_DIR};
-use crate::deployment::server_config::{Flag, Property, Values};
+use crate::deployment::server_config::{Flag, FlagValues, Property};
 use crate::inspect::restored::{current_members, stored_members};
 use crate::inspect::{MembersReport, Opening, database_path};
 use crate::maintain::{AtomicFile, parent_of};
 use crate::server::{self, PASSWORD_FILE};
 
-pub(super) fn reset(directory: &Path, flags: &Values, consent: Consent) -> Result<Exit, Error> {
+pub(super) fn reset(directory: &Path, flags: &FlagValues, consent: Consent) -> Result<Exit, Error> {
     let name = reject_link(directory)?;
     if !directory.is_dir() {
         return Err(Error::NothingToReset(directory.to_owned()));
@@ -126,7 +126,7 @@ fn is_for_backup(flag: Flag) -> bool {
 }
 
 /// Returns `--from` and the flags for unpacking, with absolute paths.
-fn backup_flags(flags: &Values) -> SettingMap {
+fn backup_flags(flags: &FlagValues) -> SettingMap {
     let mut backup = SettingMap::of_flags(flags);
     backup.retain(|flag, _| is_for_backup(flag));
     backup.map_paths(|path| absolute(path));
@@ -134,7 +134,7 @@ fn backup_flags(flags: &Values) -> SettingMap {
 }
 
 /// Gives `next` the settings that the instance keeps from this command.
-fn change_settings(next: &mut Successor<'_>, flags: &Values) -> Result<(), Error> {
+fn change_settings(next: &mut Successor<'_>, flags: &FlagValues) -> Result<(), Error> {
     let mut new = next.given(flags);
     new.retain(|flag, _| matches!(flag, Flag::Seed | Flag::AutoAuth));
     let has_new_input = new.has(Flag::Seed) || flags.is_set(Flag::From);
@@ -165,7 +165,7 @@ fn choose_data(
     next: &Successor<'_>,
     running: Option<&Record>,
     data_dir: PathBuf,
-    flags: &Values,
+    flags: &FlagValues,
     consent: Consent,
 ) -> NewData {
     let settings = &next.spec.settings;

@@ -17,10 +17,10 @@ use crate::base::diagnostic::Diagnostic;
 use crate::base::text::shell::quote_path;
 use crate::cmd::Mode;
 use crate::cmd::serve::backup::Backup;
-use crate::cmd::serve::settings::{Settings, TlsSettings};
+use crate::cmd::serve::settings::{ServeSettings, TlsSettings};
 use crate::cmd::serve::store;
-use crate::deployment::server_config::{Flag, Values};
-use crate::server::{self, Node};
+use crate::deployment::server_config::{Flag, FlagValues};
+use crate::server::{self, ServerNode};
 
 /// Holds the [`StoreOrder`] as JSON.
 pub(super) const ORDER_VARIABLE: &str = "EKD_RESET";
@@ -71,7 +71,7 @@ impl StoreOrder {
     }
 
     /// Fails unless the settings keep the whole store in the instance's directory.
-    pub(in crate::cmd::serve) fn check_location(&self, values: &Values) -> Result<(), String> {
+    pub(in crate::cmd::serve) fn check_location(&self, values: &FlagValues) -> Result<(), String> {
         let directory = quote_path(self.directory.as_ref());
         if !selects(values, &self.directory) {
             return Err(format!(
@@ -92,8 +92,8 @@ impl StoreOrder {
     /// Returns the text for stdout. `image_password` is the root password of the drop-in image.
     pub(in crate::cmd::serve) fn build(
         &self,
-        values: &Values,
-        mut settings: Settings,
+        values: &FlagValues,
+        mut settings: ServeSettings,
         image_password: Option<&str>,
         mode: Mode,
     ) -> Result<String, String> {
@@ -104,7 +104,7 @@ impl StoreOrder {
                 settings.auto_auth |= *needs_login && settings.backup.is_none();
             }
             NewData::Backup { flags, .. } => {
-                let mut backup_flags = Values::default();
+                let mut backup_flags = FlagValues::default();
                 flags.apply(&mut backup_flags)?;
                 settings.backup = Backup::new(&backup_flags)?;
                 settings.seed.path = None;
@@ -120,7 +120,7 @@ impl StoreOrder {
         settings.options.minimize_preallocation();
 
         let has_certificate = settings.tls.as_ref().is_some_and(TlsSettings::logs_in_as_root);
-        let find_password = |node: &Node| match &self.data {
+        let find_password = |node: &ServerNode| match &self.data {
             NewData::Initial { .. } => Ok(None),
             NewData::Backup { login, .. } => login.check(node, has_certificate, &self.staging),
         };

@@ -30,7 +30,7 @@ use crate::cmd::serve::log::{escape_log_line, write_stderr};
 use crate::cmd::serve::signals::die_by;
 use crate::cmd::serve::temporary_dir::TemporaryDir;
 use crate::cmd::{Exit, config};
-use crate::deployment::server_config::{Flag, Property, Values};
+use crate::deployment::server_config::{Flag, FlagValues, Property};
 
 /// Holds the [`Handover`] as JSON.
 const HANDOVER_VARIABLE: &str = "EKD_HANDOVER";
@@ -123,7 +123,7 @@ impl<'a> Successor<'a> {
     }
 
     /// Returns the settings that this command's `flags` and variables give to the instance.
-    pub(super) fn given(&self, flags: &Values) -> SettingMap {
+    pub(super) fn given(&self, flags: &FlagValues) -> SettingMap {
         let mut new = InstanceSpec::given(flags).settings;
         // One `EKD_SEED` serves every server of a test run, so it yields to a server's own data.
         let has_own_data = self.spec.settings.has(Flag::Seed) || self.spec.settings.has(Flag::From);
@@ -167,7 +167,11 @@ impl<'a> Successor<'a> {
 }
 
 /// `args` is the command line after `restart`, and `flags` has its values.
-pub(super) fn restart(directory: &Path, args: &[OsString], flags: &Values) -> Result<Exit, Error> {
+pub(super) fn restart(
+    directory: &Path,
+    args: &[OsString],
+    flags: &FlagValues,
+) -> Result<Exit, Error> {
     let Some((server, record)) = find(directory)? else {
         stopped_instance(directory)?
             .ok_or_else(|| Error::NothingToRestart(directory.to_owned()))?;
@@ -208,7 +212,7 @@ pub(super) fn restart(directory: &Path, args: &[OsString], flags: &Values) -> Re
 }
 
 /// Returns the flags and the variables of `ekd restart`, and removes from `next` what they drop.
-fn new_settings(next: &mut Successor<'_>, flags: &Values) -> Result<SettingMap, String> {
+fn new_settings(next: &mut Successor<'_>, flags: &FlagValues) -> Result<SettingMap, String> {
     for (name, value) in config::whole_environment() {
         SettingMap::of_variable(name, value)?;
     }

@@ -20,12 +20,12 @@ use crate::cmd::Mode;
 use crate::cmd::serve::entry::print_error;
 use crate::cmd::serve::error::Error;
 use crate::cmd::serve::log::Log;
-use crate::cmd::serve::settings::Settings;
+use crate::cmd::serve::settings::ServeSettings;
 use crate::cmd::serve::temporary_dir::private_temp_dir;
 use crate::cmd::serve::{signals, sockets, store};
 use crate::deployment::server_config::ignored::is_same_path;
-use crate::deployment::server_config::{Flag, Property, Values};
-use crate::server::Address;
+use crate::deployment::server_config::{Flag, FlagValues, Property};
+use crate::server::ListenAddress;
 use crate::server::auth::TokenProvider;
 
 /// Holds the [`Predecessor`] as JSON.
@@ -47,7 +47,10 @@ impl Predecessor {
     }
 
     /// Must run before the config file is read. `flags` is the command line.
-    pub(in crate::cmd::serve) fn check_config_file(&self, flags: &Values) -> Result<(), String> {
+    pub(in crate::cmd::serve) fn check_config_file(
+        &self,
+        flags: &FlagValues,
+    ) -> Result<(), String> {
         let path = flags.path(Flag::ConfigFile);
         path.map_or(Ok(()), |path| self.check_rereadable(Flag::ConfigFile, &path))
     }
@@ -55,8 +58,8 @@ impl Predecessor {
     /// Does as much of a start as the running server allows.
     pub(in crate::cmd::serve) fn check(
         &self,
-        values: &Values,
-        mut settings: Settings,
+        values: &FlagValues,
+        mut settings: ServeSettings,
         root_password: Option<&str>,
         mode: Mode,
     ) -> Result<(), String> {
@@ -89,7 +92,7 @@ impl Predecessor {
     }
 
     /// Returns the flags whose values have changed.
-    fn check_changes(&self, values: &Values) -> Result<Vec<Flag>, String> {
+    fn check_changes(&self, values: &FlagValues) -> Result<Vec<Flag>, String> {
         let changed = self.record.flags.diff(&SettingMap::effective(values));
         let fixed = if !selects(values, &self.directory) {
             Some("data-dir")
@@ -122,7 +125,7 @@ impl Predecessor {
 }
 
 /// Returns whether `values` lead to `directory`, which is an absolute path.
-pub(super) fn selects(values: &Values, directory: &str) -> bool {
+pub(super) fn selects(values: &FlagValues, directory: &str) -> bool {
     let data_dir = values.data_dir();
     absolute(&data_dir) == directory || is_same_path(&data_dir, directory.as_ref())
 }
@@ -130,8 +133,8 @@ pub(super) fn selects(values: &Values, directory: &str) -> bool {
 /// Checks that the server could read its keys, create its files, and get its ports. The running
 /// server will release `held_ports`.
 pub(super) fn check_start(
-    values: &Values,
-    settings: &mut Settings,
+    values: &FlagValues,
+    settings: &mut ServeSettings,
     held_ports: &[u16],
     mode: Mode,
 ) -> Result<(), String> {
@@ -147,8 +150,8 @@ pub(super) fn check_start(
     store::load_tls(settings, root, mode).map_err(|error| error.diagnostic().to_string())?;
     Log::new(values, false).map_err(|error| error.to_string())?;
     let sockets = settings.listeners.iter().filter_map(|listener| match &listener.address {
-        Address::Unix(path) => Some(path),
-        Address::Tcp(_) => None,
+        ListenAddress::Unix(path) => Some(path),
+        ListenAddress::Tcp(_) => None,
     });
     for path in sockets.chain(&settings.ready_file).chain(&settings.pid_file) {
         if !path.with_file_name(".").is_dir() {
@@ -162,7 +165,7 @@ pub(super) fn check_start(
 ///
 /// Nothing less finds every fault, and the old server's data cannot be recovered after its stop.
 fn load_trial_store(
-    mut settings: Settings,
+    mut settings: ServeSettings,
     root_password: Option<&str>,
     mode: Mode,
 ) -> Result<Option<String>, Error> {

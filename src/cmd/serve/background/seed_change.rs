@@ -8,10 +8,10 @@ use super::record::{Record, input_version};
 use crate::base::diagnostic::Diagnostic;
 use crate::base::text::shell::quote_path;
 use crate::cmd::serve::data_dir::has_store;
-use crate::deployment::server_config::{Flag, Values};
+use crate::deployment::server_config::{Flag, FlagValues};
 
 /// Returns the hint with the command that gives the instance the seed and the login of `values`.
-pub(in crate::cmd::serve) fn reset_hint(values: &Values) -> String {
+pub(in crate::cmd::serve) fn reset_hint(values: &FlagValues) -> String {
     // This process can have another working directory than the user's shell.
     let spell = |path: PathBuf| quote_path(absolute(path).as_ref());
     let mut command = format!("ekd reset --data-dir {}", spell(values.data_dir()));
@@ -27,7 +27,7 @@ pub(in crate::cmd::serve) fn reset_hint(values: &Values) -> String {
 /// Returns a warning if the store has not loaded the current version of the seed.
 ///
 /// `running` describes the server, if it runs already.
-pub(super) fn warning(values: &Values, running: Option<&Record>) -> Option<Diagnostic> {
+pub(super) fn warning(values: &FlagValues, running: Option<&Record>) -> Option<Diagnostic> {
     let file = quote_path(&values.path(Flag::Seed)?);
     let mut loaded = running.and_then(|record| record.input_version.clone());
     if !values.is_temporary() && has_store(&values.data_dir()) {
@@ -46,7 +46,11 @@ pub(super) fn warning(values: &Values, running: Option<&Record>) -> Option<Diagn
 }
 
 /// Returns the flag among the `changed` ones that the store of a running server cannot take.
-pub(super) fn needs_new_store(values: &Values, changed: &[Flag], running: &Record) -> Option<Flag> {
+pub(super) fn needs_new_store(
+    values: &FlagValues,
+    changed: &[Flag],
+    running: &Record,
+) -> Option<Flag> {
     if values.is_temporary() || running.is_temporary {
         return None;
     }

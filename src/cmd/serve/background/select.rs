@@ -12,15 +12,15 @@ use crate::cmd::serve::error::stray_argument;
 use crate::cmd::serve::load::Loader;
 use crate::deployment::server_config::ignored::is_same_path;
 use crate::deployment::server_config::image::default_data_dir;
-use crate::deployment::server_config::{Flag, Values};
+use crate::deployment::server_config::{Flag, FlagValues};
 use crate::format::data_dir::{INSTANCE_FILE, LOCK_FILE, LOG_FILE, layout};
 
 /// Chooses the directory as the server does.
-pub(super) fn by_flags(flags: &Values) -> Result<PathBuf, Error> {
+pub(super) fn by_flags(flags: &FlagValues) -> Result<PathBuf, Error> {
     if let Some(directory) = flags.path(Flag::DataDir) {
         return Ok(directory);
     }
-    let mut values = Values::default();
+    let mut values = FlagValues::default();
     for flag in [Flag::Name, Flag::ConfigFile].into_iter().filter(|flag| flags.is_set(*flag)) {
         values.put(flag, flags.text(flag));
     }
@@ -86,7 +86,7 @@ pub(super) fn for_deletion(line: &CommandLine) -> Result<(PathBuf, bool), Error>
 }
 
 /// Returns the flags of `ekd start` or `ekd restart`, with one that selects the instance they name.
-pub(in crate::cmd::serve) fn start_flags(line: CommandLine) -> Result<Values, String> {
+pub(in crate::cmd::serve) fn start_flags(line: CommandLine) -> Result<FlagValues, String> {
     let CommandLine { matches, mut flags } = line;
     let Some(word) = matches.get_one::<String>("instance") else { return Ok(flags) };
     // The error for a stray file says which flag takes it.
@@ -115,7 +115,7 @@ pub(in crate::cmd::serve) fn start_flags(line: CommandLine) -> Result<Values, St
 }
 
 /// Returns the flags with which another command in this shell selects the same instance.
-pub(in crate::cmd::serve) fn spell(flags: &Values) -> String {
+pub(in crate::cmd::serve) fn spell(flags: &FlagValues) -> String {
     let selectors = [Flag::ConfigFile, Flag::DataDir, Flag::Name];
     match selectors.into_iter().find(|flag| flags.is_set(*flag)) {
         Some(flag) => format!(" --{flag} {}", quote(flags.text(flag))),

@@ -10,7 +10,7 @@ use crate::base::go;
 use crate::base::text::shell::quote;
 use crate::deployment::server_config::ignored::is_same_path;
 use crate::deployment::server_config::{
-    Flag, Kind, Property, Values, environment, may_show_value, own_variables,
+    Flag, FlagKind, FlagValues, Property, environment, may_show_value, own_variables,
 };
 
 /// The keys are names, because another release may have stored a flag that this one lacks.
@@ -19,14 +19,14 @@ pub(super) struct SettingMap(BTreeMap<String, String>);
 
 impl SettingMap {
     /// Takes the flags that are set.
-    pub(super) fn of_flags(flags: &Values) -> Self {
+    pub(super) fn of_flags(flags: &FlagValues) -> Self {
         Self(flags.iter().map(|(flag, value)| (flag.name().to_owned(), value.to_owned())).collect())
     }
 
     /// # Errors
     /// The value is invalid.
     pub(super) fn of_variable(name: OsString, value: OsString) -> Result<Self, String> {
-        let mut values = Values::default();
+        let mut values = FlagValues::default();
         let variables = [(name, value)];
         own_variables::read(&mut values, &variables)?;
         environment::read(&mut values, variables)?;
@@ -34,7 +34,7 @@ impl SettingMap {
     }
 
     /// Takes every flag, in a form that does not depend on its spelling or its source.
-    pub(super) fn effective(values: &Values) -> Self {
+    pub(super) fn effective(values: &FlagValues) -> Self {
         let flags = Flag::all()
             .filter(|flag| ![Flag::DataDir, Flag::ConfigFile, Flag::Forget].contains(flag));
         Self(flags.map(|flag| (flag.name().to_owned(), normalize(flag, values))).collect())
@@ -96,7 +96,7 @@ impl SettingMap {
     }
 
     /// Stores the settings in `flags`, and returns which they are.
-    pub(super) fn apply(&self, flags: &mut Values) -> Result<Vec<Flag>, String> {
+    pub(super) fn apply(&self, flags: &mut FlagValues) -> Result<Vec<Flag>, String> {
         let mut applied = Vec::new();
         for (name, value) in &self.0 {
             let flag = Flag::from_name(name)
@@ -133,14 +133,14 @@ impl SettingMap {
     }
 }
 
-fn normalize(flag: Flag, values: &Values) -> String {
+fn normalize(flag: Flag, values: &FlagValues) -> String {
     let text = values.text(flag);
     if text.is_empty() {
         return String::new();
     }
     match flag.kind() {
-        Kind::Bool => values.boolean(flag).to_string(),
-        Kind::Duration => format!("{:?}", values.duration(flag)),
+        FlagKind::Bool => values.boolean(flag).to_string(),
+        FlagKind::Duration => format!("{:?}", values.duration(flag)),
         _ => map_paths(flag, text, |path| absolute(path)),
     }
 }

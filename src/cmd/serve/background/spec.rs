@@ -12,7 +12,7 @@ use serde::{Deserialize, Serialize};
 use super::paths::{Relocation, absolute, is_stream};
 use super::setting_map::SettingMap;
 use crate::cmd::config;
-use crate::deployment::server_config::{Flag, Property, Support, Values};
+use crate::deployment::server_config::{Flag, FlagSupport, FlagValues, Property};
 
 /// It has no defaults, and it names a config file by its path.
 #[derive(Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -33,7 +33,7 @@ impl InstanceSpec {
     }
 
     /// Takes the command line and the variables of this process.
-    pub(in crate::cmd::serve) fn given(flags: &Values) -> Self {
+    pub(in crate::cmd::serve) fn given(flags: &FlagValues) -> Self {
         let mut settings = SettingMap::default();
         for (name, value) in config::whole_environment() {
             // Loading the settings reports an invalid variable, unless a config file replaces it.
@@ -64,7 +64,7 @@ impl InstanceSpec {
     }
 
     /// Drops the address if a new config file has one. `loaded` has the contents of that file.
-    pub(super) fn yield_address_to(&mut self, loaded: &Values) {
+    pub(super) fn yield_address_to(&mut self, loaded: &FlagValues) {
         if Flag::with(Property::Address).any(|flag| loaded.is_set(flag)) {
             self.settings.retain(|flag, _| !flag.has(Property::Address));
         }
@@ -105,7 +105,7 @@ impl InstanceSpec {
             if flag.has(Property::Selector) || flag.has(Property::OneRun) {
                 return false;
             }
-            !has_config_file || flag.support() == Support::Own
+            !has_config_file || flag.support() == FlagSupport::Own
         });
         self.settings.map_values(|_, value| LOGIN.replace_all(value, "$1").into_owned());
         self
@@ -118,7 +118,7 @@ mod tests {
 
     #[test]
     fn every_kind_of_relative_path_is_resolved() {
-        let settings = SettingMap::of_flags(&Values::from_line(
+        let settings = SettingMap::of_flags(&FlagValues::from_line(
             "--cert-file=c --key-file=/k --client-crl-file= --from=s3://b/k --name=a \
              --log-outputs=stderr,log --auth-token=jwt,sign-method=HS256,priv-key=key \
              --listen-client-urls=unix:s,http://127.0.0.1:1",

@@ -11,7 +11,9 @@ use crate::cmd::Exit;
 use crate::cmd::serve::entry::{print_help, print_short_help, usage_error};
 use crate::cmd::serve::error::stray_argument;
 use crate::deployment::local_cluster;
-use crate::deployment::server_config::{self, Flag, FlagDialect, Kind, Parsed, Values};
+use crate::deployment::server_config::{
+    self, Flag, FlagDialect, FlagKind, FlagValues, ParsedFlags,
+};
 
 const SIZES: RangeInclusive<usize> = 1..=9;
 
@@ -22,7 +24,7 @@ pub(super) struct RunArgs<'a> {
     pub(super) port: Option<u16>,
     pub(super) etcd: Option<PathBuf>,
     /// The flags that `ekd` has too.
-    pub(super) values: Values,
+    pub(super) values: FlagValues,
     pub(super) etcd_flags: Vec<String>,
     pub(super) command: Option<&'a [OsString]>,
 }
@@ -81,7 +83,7 @@ fn parse(args: &[OsString]) -> Result<Invocation<'_>, String> {
         let kind = Flag::from_name(name).map(Flag::kind);
         let is_complete = arg.contains('=') || name == "no-wait";
         let takes = |next: &OsString| match kind {
-            Some(kind) => kind != Kind::Bool && next != "--",
+            Some(kind) => kind != FlagKind::Bool && next != "--",
             None => !next.as_encoded_bytes().starts_with(b"-"),
         };
         let next = rest.next_if(|(_, next)| !is_complete && takes(next));
@@ -97,7 +99,7 @@ fn parse(args: &[OsString]) -> Result<Invocation<'_>, String> {
             "etcd" => run.etcd = Some(value()?.into()),
             _ if SHARED_FLAGS.iter().any(|(shared, _)| shared.name() == name) => {
                 // An unset shell variable must not turn into an empty or temporary cluster.
-                if kind != Some(Kind::Bool) {
+                if kind != Some(FlagKind::Bool) {
                     value()?;
                 }
                 shared.extend(words.into_iter().map(OsString::from));
@@ -106,10 +108,12 @@ fn parse(args: &[OsString]) -> Result<Invocation<'_>, String> {
         }
     }
     match server_config::parse(&shared, FlagDialect::Ekd) {
-        Parsed::Values(values) => Ok(Invocation::Run(Box::new(RunArgs { values, ..run }))),
-        Parsed::Usage(error) => Err(error),
-        Parsed::Stray(arg) => Err(stray_argument(&arg)),
-        Parsed::Help | Parsed::ShortHelp | Parsed::Version => Ok(Invocation::Help { long: true }),
+        ParsedFlags::Values(values) => Ok(Invocation::Run(Box::new(RunArgs { values, ..run }))),
+        ParsedFlags::Usage(error) => Err(error),
+        ParsedFlags::Stray(arg) => Err(stray_argument(&arg)),
+        ParsedFlags::Help | ParsedFlags::ShortHelp | ParsedFlags::Version => {
+            Ok(Invocation::Help { long: true })
+        }
     }
 }
 

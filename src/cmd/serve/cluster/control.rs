@@ -14,7 +14,7 @@ use crate::cmd::serve::command_line::{self, ServerFlags};
 use crate::cmd::serve::entry::{print, usage_error};
 use crate::cmd::{Exit, config};
 use crate::deployment::local_cluster::{
-    Action, Connection, Error, MemberStatus, Reply, Request, StartOptions, Status, flags,
+    Action, ControlConnection, Error, MemberStatus, Reply, Request, StartOptions, Status, flags,
 };
 
 pub(super) fn main(name: &OsStr, args: &[OsString]) -> Exit {
@@ -68,10 +68,10 @@ fn send(name: &str, matches: &ArgMatches) -> Result<(Request, Reply), Error> {
 }
 
 /// Connects to the cluster in `directory`, or else to the one that a control command acts on.
-fn connect(directory: Option<PathBuf>) -> Result<Connection, Error> {
+fn connect(directory: Option<PathBuf>) -> Result<ControlConnection, Error> {
     let inherited = config::variable(CLUSTER_VARIABLE).filter(|path| !path.is_empty());
     match directory.or(inherited.map(PathBuf::from)) {
-        Some(directory) => Connection::to_directory(&directory),
+        Some(directory) => ControlConnection::to_directory(&directory),
         None => open_registry()?.connect_to_only(),
     }
 }

@@ -11,11 +11,11 @@ use crate::cmd::serve::backup::Backup;
 use crate::cmd::serve::error::Error;
 use crate::cmd::serve::seed::SeedFile;
 use crate::cmd::{Mode, Progress};
-use crate::deployment::local_cluster::{self, Directory, Etcd, flags};
+use crate::deployment::local_cluster::{self, ClusterDirectory, Etcd, flags};
 use crate::deployment::server_config::Flag;
 use crate::format::input;
 use crate::maintain::AtomicFile;
-use crate::server::{self, Options, PASSWORD_FILE, QUOTA};
+use crate::server::{self, PASSWORD_FILE, QUOTA, ServerOptions};
 
 /// Fails if the cluster's directory is in the backup, which must not be modified.
 pub(super) fn check_paths(backup: &Backup, data_dir: &Path) -> Result<(), Error> {
@@ -43,7 +43,7 @@ fn origin_of(backup: &Backup) -> String {
 /// Copies the backup into each member of a new cluster. It is unpacked below `scratch`.
 pub(super) fn restore(
     backup: &Backup,
-    directory: &mut Directory,
+    directory: &mut ClusterDirectory,
     etcd: &Etcd,
     etcd_flags: &[String],
     scratch: &Path,
@@ -61,7 +61,7 @@ pub(super) fn restore(
         return Ok(());
     }
     let input = backup.unpack(scratch, Mode::Native)?;
-    let mut options = Options::new(scratch);
+    let mut options = ServerOptions::new(scratch);
     options.fit_quota_to(input.path());
     directory.set_origin(origin, options.quota.filter(|quota| *quota > QUOTA));
     let _progress = Progress::start(Mode::Native, "restoring the members");
@@ -82,7 +82,7 @@ pub(super) fn restore(
 /// and known.
 pub(super) fn seed(
     args: &RunArgs<'_>,
-    directory: &mut Directory,
+    directory: &mut ClusterDirectory,
     etcd: &Etcd,
     scratch: &Path,
 ) -> Result<Option<String>, Error> {
@@ -98,7 +98,7 @@ pub(super) fn seed(
             .map_err(|error| file.error(error.describe(file.path.as_deref())))?;
         let is_generated = options.data_dir.join(PASSWORD_FILE).exists();
         save_password(directory.root(), if is_generated { password.as_deref() } else { None })?;
-        let seeded = input::open(&options.data_dir, &input::Options::default(), &|_, _| {
+        let seeded = input::open(&options.data_dir, &input::InputOptions::default(), &|_, _| {
             ControlFlow::Continue(())
         })?;
         directory.load(&server::check_backup(&seeded, scratch, true)?, etcd, &args.etcd_flags)?;
@@ -115,9 +115,9 @@ pub(super) fn seed(
 }
 
 /// Returns the options of the server that applies the seed, in the format that `etcd` reads.
-fn seed_options(data_dir: &Path, etcd: &Etcd, etcd_flags: &[String]) -> Options {
+fn seed_options(data_dir: &Path, etcd: &Etcd, etcd_flags: &[String]) -> ServerOptions {
     let limit = |name| flags::value(etcd_flags, name)?.parse::<i64>().ok().filter(|it| *it != 0);
-    let mut options = Options::new(data_dir);
+    let mut options = ServerOptions::new(data_dir);
     options.minimize_preallocation();
     options.new.release = etcd.release;
     if let Some(bytes) = limit("quota-backend-bytes") {

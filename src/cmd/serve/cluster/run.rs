@@ -30,7 +30,8 @@ use crate::cmd::serve::signals::{self, Event};
 use crate::cmd::serve::temporary_dir::private_temp_dir;
 use crate::cmd::{Exit, config};
 use crate::deployment::local_cluster::{
-    self, Cluster, ControlSocket, Directory, Etcd, Options, Registry, Status, Watchdog, flags,
+    self, ClusterDirectory, ClusterOptions, ClusterRegistry, ControlSocket, Etcd, RunningCluster,
+    Status, Watchdog, flags,
 };
 use crate::deployment::server_config::{Flag, own_variables};
 
@@ -57,9 +58,9 @@ pub(super) fn locate_etcd(program: &Path) -> Result<PathBuf, local_cluster::Erro
     Etcd::locate(program, &config::variable("PATH").unwrap_or_default())
 }
 
-pub(super) fn open_registry() -> Result<Registry, local_cluster::Error> {
+pub(super) fn open_registry() -> Result<ClusterRegistry, local_cluster::Error> {
     let parents = ["XDG_RUNTIME_DIR", "TMPDIR"].into_iter().filter_map(config::variable);
-    Registry::open(parents.map(PathBuf::from))
+    ClusterRegistry::open(parents.map(PathBuf::from))
 }
 
 /// Checks what can be checked before anything is created. Returns the backup to load.
@@ -107,7 +108,7 @@ fn run(mut args: RunArgs<'_>) -> Result<Ended, Error> {
 
     let data_dir = args.values.path(Flag::DataDir);
     let mut directory =
-        Directory::open(data_dir.as_deref().unwrap_or(temporary.path()), args.size)?;
+        ClusterDirectory::open(data_dir.as_deref().unwrap_or(temporary.path()), args.size)?;
     let root = directory.root().to_owned();
     let is_new = directory.is_new();
     // `ekd stop` waits for this file, so it must outlast the members.
@@ -129,7 +130,7 @@ fn run(mut args: RunArgs<'_>) -> Result<Ended, Error> {
     let generated = generated_files(tls.is_some(), is_new && password.is_some());
     let credentials = Credentials::for_cluster(directory.root(), tls.as_ref(), password);
     let version = etcd.version.to_string();
-    let options = Options {
+    let options = ClusterOptions {
         etcd,
         flags: args.etcd_flags,
         first_port: args.port,
@@ -137,8 +138,13 @@ fn run(mut args: RunArgs<'_>) -> Result<Ended, Error> {
         hidden_variables,
         report,
     };
-    let (_cluster, status) =
-        Cluster::start(directory, options, socket, Arc::clone(&watchdog), data_dir.is_some())?;
+    let (_cluster, status) = RunningCluster::start(
+        directory,
+        options,
+        socket,
+        Arc::clone(&watchdog),
+        data_dir.is_some(),
+    )?;
     drop(startup);
 
     // Bound again, so that the file is removed before the members stop.

@@ -4,10 +4,10 @@ use std::time::Duration;
 
 use crate::base::go::flags::GoDuration;
 use crate::deployment::server_config::rules::is_token_spec;
-use crate::deployment::server_config::{Flag, Values};
+use crate::deployment::server_config::{Flag, FlagValues};
 use crate::server::auth::{AuthOptions, TokenProvider};
 
-pub(super) fn options(values: &mut Values) -> Result<AuthOptions, String> {
+pub(super) fn options(values: &mut FlagValues) -> Result<AuthOptions, String> {
     let spec = values.text(Flag::AuthToken);
     if !is_token_spec(spec) {
         return Err("auth: invalid auth options".to_owned());

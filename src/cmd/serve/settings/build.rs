@@ -3,7 +3,7 @@
 use std::path::PathBuf;
 use std::time::Duration;
 
-use super::listeners::{Listener, listeners};
+use super::listeners::{ListenerSettings, listeners};
 use super::tls::TlsSettings;
 use super::{auth, cluster, development, storage};
 use crate::cmd::Mode;
@@ -12,16 +12,17 @@ use crate::cmd::serve::background::restart::Handover;
 use crate::cmd::serve::backup::Backup;
 use crate::cmd::serve::seed::SeedFile;
 use crate::deployment::server_config::rules::{check_unused, election_timeout, retention};
-use crate::deployment::server_config::{Flag, Values};
-use crate::server::grpc::Limits;
+use crate::deployment::server_config::{Flag, FlagValues};
+use crate::server::grpc::TransportLimits;
 use crate::server::{
-    self, FEATURES, GRPC_OVERHEAD_BYTES, ListenerKind, LocalRules, Options, Retention,
+    self, CompactionRetention, FEATURES, GRPC_OVERHEAD_BYTES, ListenerKind, LocalRules,
+    ServerOptions,
 };
 
 /// Everything that starting the server needs.
 #[derive(Debug)]
-pub(crate) struct Settings {
-    pub(crate) listeners: Vec<Listener>,
+pub(crate) struct ServeSettings {
+    pub(crate) listeners: Vec<ListenerSettings>,
     /// For each listener, whether its port is 0 in the settings.
     pub(crate) has_free_port: Vec<bool>,
     /// Whether such a listener may give up the port of an earlier run.
@@ -29,12 +30,12 @@ pub(crate) struct Settings {
     pub(crate) reuse_port: bool,
     pub(crate) tls: Option<TlsSettings>,
     pub(crate) gateway: bool,
-    pub(crate) limits: Limits,
+    pub(crate) limits: TransportLimits,
     pub(crate) rules: LocalRules,
-    pub(crate) options: Options,
+    pub(crate) options: ServerOptions,
     pub(crate) fsync: bool,
     pub(crate) mlock: bool,
-    pub(crate) retention: Option<Retention>,
+    pub(crate) retention: Option<CompactionRetention>,
     pub(crate) backup: Option<Backup>,
     pub(crate) ephemeral: bool,
     pub(crate) seed: SeedFile,
@@ -69,12 +70,12 @@ impl std::fmt::Debug for Secret {
     }
 }
 
-impl Settings {
+impl ServeSettings {
     /// Builds the settings, and adds any warnings to `values`.
     ///
     /// # Errors
     /// A value is invalid, or two flags conflict.
-    pub(crate) fn new(values: &mut Values, mode: Mode) -> Result<Self, String> {
+    pub(crate) fn new(values: &mut FlagValues, mode: Mode) -> Result<Self, String> {
         development::expand_auto_mtls(values)?;
         let listeners = listeners(values)?;
         development::check(values, &listeners)?;
@@ -190,7 +191,7 @@ impl Settings {
     }
 }
 
-fn options(values: &Values, election_ms: u64) -> Result<Options, String> {
+fn options(values: &FlagValues, election_ms: u64) -> Result<ServerOptions, String> {
     let mut options = storage::options(values)?;
     options.new = cluster::new_member(values)?;
     options.name = values.is_set(Flag::Name).then(|| options.new.name.clone());
@@ -221,21 +222,21 @@ fn options(values: &Values, election_ms: u64) -> Result<Options, String> {
     Ok(options)
 }
 
-fn limits(values: &Values) -> Limits {
+fn limits(values: &FlagValues) -> TransportLimits {
     let interval = values.duration(Flag::GrpcKeepaliveInterval);
     let timeout = values.duration(Flag::GrpcKeepaliveTimeout);
     let streams = u32::try_from(values.uint(Flag::MaxConcurrentStreams)).ok();
-    Limits {
+    TransportLimits {
         receive: values.count(Flag::MaxRequestBytes).saturating_add(GRPC_OVERHEAD_BYTES),
         // As in etcd, both extremes mean no limit.
         streams: streams.filter(|max| ![0, u32::MAX].contains(max)),
         ping_after: (!interval.is_zero() && !timeout.is_zero()).then_some(interval),
         ping_timeout: timeout,
-        ..Limits::default()
+        ..TransportLimits::default()
     }
 }
 
-fn rules(values: &Values, options: &Options, election_ms: u64, mode: Mode) -> LocalRules {
+fn rules(values: &FlagValues, options: &ServerOptions, election_ms: u64, mode: Mode) -> LocalRules {
     let allows_all = mode == Mode::Compat && !values.is_set(Flag::Cors);
     LocalRules {
         max_txn_ops: values.count(Flag::MaxTxnOps),

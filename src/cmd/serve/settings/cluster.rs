@@ -4,13 +4,13 @@ use std::net::ToSocketAddrs as _;
 use std::time::Duration;
 
 use crate::base::go::flags::quoted;
-use crate::deployment::server_config::{Flag, Support, Values};
+use crate::deployment::server_config::{Flag, FlagSupport, FlagValues};
 use crate::maintain::{ClusterError, InitialCluster, PeerUrl, Resolver};
 use crate::server::NewMember;
 
 /// Describes the member for a new data directory. As in etcd, an existing directory keeps its own
 /// member, so a mismatch is recorded in `refused` instead of being an error.
-pub(super) fn new_member(values: &Values) -> Result<NewMember, String> {
+pub(super) fn new_member(values: &FlagValues) -> Result<NewMember, String> {
     check_no_discovery(values)?;
     let name = values.text(Flag::Name);
     let invalid = |error: ClusterError| format!("error setting up initial cluster: {error}");
@@ -73,9 +73,9 @@ fn resolves_equal(cluster: &InitialCluster, name: &str, advertised: &[PeerUrl]) 
         .is_ok()
 }
 
-fn check_no_discovery(values: &Values) -> Result<(), String> {
+fn check_no_discovery(values: &FlagValues) -> Result<(), String> {
     for (flag, value) in values.iter() {
-        if flag.support() == Support::Rejected && !value.is_empty() {
+        if flag.support() == FlagSupport::Rejected && !value.is_empty() {
             return Err(format!("--{flag} is not supported: ekd runs a single node"));
         }
     }

@@ -1,12 +1,12 @@
 //! The rules of the flags for development and tests.
 
-use super::listeners::Listener;
+use super::listeners::ListenerSettings;
 use crate::base::diagnostic::Diagnostic;
-use crate::deployment::server_config::{Flag, Values, own_variables};
-use crate::server::{Address, ListenerKind};
+use crate::deployment::server_config::{Flag, FlagValues, own_variables};
+use crate::server::{ListenAddress, ListenerKind};
 
 /// Sets the flags that `--auto-mtls` implies.
-pub(super) fn expand_auto_mtls(values: &mut Values) -> Result<(), String> {
+pub(super) fn expand_auto_mtls(values: &mut FlagValues) -> Result<(), String> {
     if !values.boolean(Flag::AutoMtls) {
         return Ok(());
     }
@@ -25,7 +25,7 @@ pub(super) fn expand_auto_mtls(values: &mut Values) -> Result<(), String> {
     Ok(())
 }
 
-pub(crate) fn check(values: &Values, listeners: &[Listener]) -> Result<(), String> {
+pub(crate) fn check(values: &FlagValues, listeners: &[ListenerSettings]) -> Result<(), String> {
     let seed = values.path(Flag::Seed).is_some();
     let from = values.path(Flag::From).is_some();
     if values.is_set(Flag::Seed) && !seed {
@@ -62,10 +62,11 @@ pub(crate) fn check(values: &Values, listeners: &[Listener]) -> Result<(), Strin
             "--test-controls requires a temporary server; use --ephemeral or --from".to_owned()
         );
     }
-    for Listener { address, plaintext, .. } in
+    for ListenerSettings { address, plaintext, .. } in
         listeners.iter().filter(|listener| listener.kind != ListenerKind::Metrics)
     {
-        if controls && matches!(address, Address::Tcp(address) if !address.ip().is_loopback()) {
+        if controls && matches!(address, ListenAddress::Tcp(address) if !address.ip().is_loopback())
+        {
             return Err(format!("--test-controls requires loopback addresses, found {address}"));
         }
         if *plaintext && values.boolean(Flag::AutoMtls) {

@@ -5,44 +5,44 @@ use std::net::SocketAddr;
 use crate::deployment::server_config::rules::{
     bind_ip, check_advertised_hosts, client_urls, host_and_port, is_tcp,
 };
-use crate::deployment::server_config::{Flag, Values};
-use crate::server::{Address, ListenerKind};
+use crate::deployment::server_config::{Flag, FlagValues};
+use crate::server::{ListenAddress, ListenerKind};
 
 /// One socket. It accepts both plaintext and TLS if its address was given with both schemes.
 #[derive(Debug, PartialEq, Eq)]
-pub(crate) struct Listener {
+pub(crate) struct ListenerSettings {
     pub(crate) kind: ListenerKind,
-    pub(crate) address: Address,
+    pub(crate) address: ListenAddress,
     pub(crate) plaintext: bool,
     pub(crate) tls: bool,
 }
 
-impl Listener {
+impl ListenerSettings {
     /// Returns `None` for a Unix socket.
     pub(crate) fn port(&self) -> Option<u16> {
-        if let Address::Tcp(address) = self.address { Some(address.port()) } else { None }
+        if let ListenAddress::Tcp(address) = self.address { Some(address.port()) } else { None }
     }
 
     pub(crate) fn set_port(&mut self, port: u16) {
-        if let Address::Tcp(address) = &mut self.address {
+        if let ListenAddress::Tcp(address) = &mut self.address {
             address.set_port(port);
         }
     }
 
     pub(crate) fn scheme(&self) -> &'static str {
         match (&self.address, self.tls) {
-            (Address::Tcp(_), false) => "http",
-            (Address::Tcp(_), true) => "https",
-            (Address::Unix(_), false) => "unix",
-            (Address::Unix(_), true) => "unixs",
+            (ListenAddress::Tcp(_), false) => "http",
+            (ListenAddress::Tcp(_), true) => "https",
+            (ListenAddress::Unix(_), false) => "unix",
+            (ListenAddress::Unix(_), true) => "unixs",
         }
     }
 }
 
-pub(super) fn listeners(values: &Values) -> Result<Vec<Listener>, String> {
+pub(super) fn listeners(values: &FlagValues) -> Result<Vec<ListenerSettings>, String> {
     let http_urls = values.list(Flag::ListenClientHttpUrls);
     let client_kind = if http_urls.is_empty() { ListenerKind::Client } else { ListenerKind::Grpc };
-    let mut listeners: Vec<Listener> = Vec::new();
+    let mut listeners: Vec<ListenerSettings> = Vec::new();
     for (kind, urls) in [
         (client_kind, client_urls(values)?),
         (ListenerKind::Http, http_urls),
@@ -61,7 +61,7 @@ pub(super) fn listeners(values: &Values) -> Result<Vec<Listener>, String> {
             match find(kind) {
                 Some(index) if tls => listeners[index].tls = true,
                 Some(index) => listeners[index].plaintext = true,
-                None => listeners.push(Listener { kind, address, plaintext: !tls, tls }),
+                None => listeners.push(ListenerSettings { kind, address, plaintext: !tls, tls }),
             }
         }
     }
@@ -73,13 +73,13 @@ pub(super) fn listeners(values: &Values) -> Result<Vec<Listener>, String> {
 }
 
 /// Returns the address to bind for a validated URL.
-pub(super) fn address(url: &str) -> Result<Address, String> {
+pub(super) fn address(url: &str) -> Result<ListenAddress, String> {
     if let Some(("unix" | "unixs", rest)) = url.split_once(':') {
         // `unix:path` is that path, as clients read it. etcd would bind an abstract address.
         let path = rest.strip_prefix("//").unwrap_or(rest);
         return match path.split(['?', '#']).next().unwrap_or_default() {
             "" => Err(format!("the path of the socket is missing: {url}")),
-            path => Ok(Address::file(path)),
+            path => Ok(ListenAddress::file(path)),
         };
     }
     let ip = bind_ip(url)?;
@@ -87,5 +87,5 @@ pub(super) fn address(url: &str) -> Result<Address, String> {
         "" => 0,
         port => port.parse().map_err(|_| format!("listen tcp: address {port}: invalid port"))?,
     };
-    Ok(Address::Tcp(SocketAddr::new(ip, port)))
+    Ok(ListenAddress::Tcp(SocketAddr::new(ip, port)))
 }

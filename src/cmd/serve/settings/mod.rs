@@ -12,7 +12,7 @@ mod storage;
 mod tests;
 mod tls;
 
-pub(super) use build::Settings;
+pub(super) use build::ServeSettings;
 pub(super) use development::check as check_development_flags;
-pub(super) use listeners::Listener;
+pub(super) use listeners::ListenerSettings;
 pub(super) use tls::{LOOPBACK_HOSTS, SELF_SIGNED_DIR, TlsSettings};

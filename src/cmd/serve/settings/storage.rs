@@ -3,12 +3,12 @@
 use std::time::Duration;
 
 use crate::deployment::server_config::environment;
-use crate::deployment::server_config::{Flag, Values};
-use crate::server::{Options, QUOTA};
-use crate::store::Pace;
+use crate::deployment::server_config::{Flag, FlagValues};
+use crate::server::{QUOTA, ServerOptions};
+use crate::store::BatchLimits;
 
 /// Returns the server's options with the storage flags applied.
-pub(super) fn options(values: &Values) -> Result<Options, String> {
+pub(super) fn options(values: &FlagValues) -> Result<ServerOptions, String> {
     let from = values.path(Flag::From).is_some();
     let ephemeral = values.boolean(Flag::Ephemeral);
     let directory = [Flag::DataDir, Flag::WalDir].into_iter().find(|&flag| values.is_set(flag));
@@ -21,7 +21,7 @@ pub(super) fn options(values: &Values) -> Result<Options, String> {
             "{flag} uses a temporary directory; remove --{directory} or {variable}"
         ));
     }
-    let mut options = Options::new(values.data_dir());
+    let mut options = ServerOptions::new(values.data_dir());
     if from || ephemeral {
         options.minimize_preallocation();
     }
@@ -42,7 +42,7 @@ pub(super) fn options(values: &Values) -> Result<Options, String> {
 }
 
 /// The batch sizes and intervals. 0 selects the default.
-fn pace(values: &Values) -> Pace {
+fn pace(values: &FlagValues) -> BatchLimits {
     let rows = |flag, default| match values.int(flag) {
         0 => default,
         // As in etcd, a negative limit commits every write.
@@ -52,8 +52,8 @@ fn pace(values: &Values) -> Pace {
         Duration::ZERO => default,
         time => time,
     };
-    let defaults = Pace::default();
-    Pace {
+    let defaults = BatchLimits::default();
+    BatchLimits {
         rows: rows(Flag::BackendBatchLimit, defaults.rows),
         time: time(Flag::BackendBatchInterval, defaults.time),
         compact_rows: rows(Flag::CompactionBatchLimit, defaults.compact_rows),

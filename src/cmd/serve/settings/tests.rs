@@ -4,13 +4,13 @@ use std::path::PathBuf;
 use std::time::Duration;
 
 use super::listeners::address;
-use super::{Listener, Settings};
-use crate::deployment::server_config::Values;
-use crate::server::{Address, ListenerKind, NewMember, QUOTA, Retention};
-use crate::store::Pace;
+use super::{ListenerSettings, ServeSettings};
+use crate::deployment::server_config::FlagValues;
+use crate::server::{CompactionRetention, ListenAddress, ListenerKind, NewMember, QUOTA};
+use crate::store::BatchLimits;
 
-fn build(line: &str) -> Result<Settings, String> {
-    Settings::new(&mut Values::from_line(line), crate::cmd::Mode::Native)
+fn build(line: &str) -> Result<ServeSettings, String> {
+    ServeSettings::new(&mut FlagValues::from_line(line), crate::cmd::Mode::Native)
 }
 
 #[test]
@@ -25,10 +25,15 @@ fn peer_hosts_are_compared_after_resolving_them() {
 #[test]
 fn defaults_match_etcd() {
     let settings = build("").unwrap();
-    let port = Address::Tcp("127.0.0.1:2379".parse().unwrap());
+    let port = ListenAddress::Tcp("127.0.0.1:2379".parse().unwrap());
     assert_eq!(
         settings.listeners,
-        [Listener { kind: ListenerKind::Client, address: port, plaintext: true, tls: false }]
+        [ListenerSettings {
+            kind: ListenerKind::Client,
+            address: port,
+            plaintext: true,
+            tls: false
+        }]
     );
     assert_eq!(settings.options.data_dir, PathBuf::from("default.etcd"));
     assert_eq!(settings.options.new, NewMember::default());
@@ -224,12 +229,12 @@ fn retention_is_a_duration_or_a_revision_count() {
     let build = |line: &str| build(line).unwrap().retention;
     let hour = Duration::from_secs(3600);
     assert_eq!(build(""), None);
-    assert_eq!(build("--auto-compaction-retention=2"), Some(Retention::Time(2 * hour)));
-    let minutes = Some(Retention::Time(Duration::from_secs(300)));
+    assert_eq!(build("--auto-compaction-retention=2"), Some(CompactionRetention::Time(2 * hour)));
+    let minutes = Some(CompactionRetention::Time(Duration::from_secs(300)));
     assert_eq!(build("--auto-compaction-retention=5m"), minutes);
     let revisions = "--auto-compaction-mode=revision --auto-compaction-retention=1000";
-    assert_eq!(build(revisions), Some(Retention::Revisions(1000)));
-    let most = Some(Retention::Time(Duration::from_nanos(i64::MAX.unsigned_abs())));
+    assert_eq!(build(revisions), Some(CompactionRetention::Revisions(1000)));
+    let most = Some(CompactionRetention::Time(Duration::from_nanos(i64::MAX.unsigned_abs())));
     assert_eq!(build("--auto-compaction-retention=2562048"), most);
     assert_eq!(build("--auto-compaction-retention=9223372036854775807"), most);
     assert_eq!(build("--auto-compaction-retention=-5h"), None);
@@ -272,7 +277,7 @@ fn unix_urls_are_paths() {
         ("unix:localhost:20005", "localhost:20005"),
         ("unix://a/b%20c?d=e", "a/b c"),
     ] {
-        assert_eq!(address(url), Ok(Address::Unix(path.into())), "{url}");
+        assert_eq!(address(url), Ok(ListenAddress::Unix(path.into())), "{url}");
     }
     assert_eq!(address("unix://").unwrap_err(), "the path of the socket is missing: unix://");
 }
@@ -286,11 +291,11 @@ fn special_numbers_match_etcd() {
     assert_eq!(build("--max-concurrent-streams=0").unwrap().limits.streams, None);
     assert_eq!(build("").unwrap().rules.hosts, ["*"]);
     assert_eq!(build("--host-whitelist=").unwrap().rules.hosts, [""], "nobody, not everybody");
-    assert_eq!(build("").unwrap().options.pace, Pace::default());
+    assert_eq!(build("").unwrap().options.pace, BatchLimits::default());
     let pace = build(
         "--backend-batch-limit=5 --backend-batch-interval=1s --compaction-batch-limit=7 --compaction-sleep-interval=1ms",
     );
-    let wanted = Pace {
+    let wanted = BatchLimits {
         rows: 5,
         time: Duration::from_secs(1),
         compact_rows: 7,

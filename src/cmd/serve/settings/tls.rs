@@ -2,16 +2,16 @@
 
 use std::path::{Path, PathBuf};
 
-use super::listeners::Listener;
+use super::listeners::ListenerSettings;
 use crate::base::excerpt::Url;
 use crate::base::tls::{self, ClientAuth, KeyPairFiles, MutualTlsFiles, Protocol};
 use crate::cmd::config::local_server::TLS_VARIABLES;
-use crate::deployment::server_config::ignored::{Harm, Ignored};
+use crate::deployment::server_config::ignored::{IgnoredHarm, IgnoredSetting};
 use crate::deployment::server_config::rules::{
     host_and_port, is_tcp, is_tls_requested, tls_protocol,
 };
-use crate::deployment::server_config::{Flag, Kind, Property, Values};
-use crate::server::{Address, ListenerKind, TlsListener};
+use crate::deployment::server_config::{Flag, FlagKind, FlagValues, Property};
+use crate::server::{ListenAddress, ListenerKind, TlsListener};
 
 /// Where etcd keeps the `--auto-tls` files, below the data directory.
 pub(crate) const SELF_SIGNED_DIR: &str = "fixtures/client";
@@ -38,7 +38,10 @@ enum Identity {
 
 impl TlsSettings {
     /// Returns `None` if no listener uses TLS. No file is read yet.
-    pub(super) fn new(values: &mut Values, listeners: &[Listener]) -> Result<Option<Self>, String> {
+    pub(super) fn new(
+        values: &mut FlagValues,
+        listeners: &[ListenerSettings],
+    ) -> Result<Option<Self>, String> {
         let protocol = tls_protocol(values)?;
         let client_auth = client_auth(values, listeners)?;
         let identity = identity(values, listeners)?;
@@ -129,9 +132,9 @@ impl TlsSettings {
 }
 
 /// Reports the TLS settings of a server that has only plaintext listeners.
-fn unused(values: &Values, listeners: &[Listener]) -> Option<Ignored> {
+fn unused(values: &FlagValues, listeners: &[ListenerSettings]) -> Option<IgnoredSetting> {
     let is_given = |&flag: &Flag| match flag.kind() {
-        Kind::Bool => values.boolean(flag),
+        FlagKind::Bool => values.boolean(flag),
         _ => !values.text(flag).is_empty(),
     };
     let given = Vec::from_iter(Flag::with(Property::Tls).filter(is_given));
@@ -153,10 +156,13 @@ fn unused(values: &Values, listeners: &[Listener]) -> Option<Ignored> {
         Vec::from_iter(given.into_iter().map(Flag::name)).join(", --"),
         first.address
     );
-    Some(Ignored { text, harm: Harm::Always })
+    Some(IgnoredSetting { text, harm: IgnoredHarm::Always })
 }
 
-fn identity(values: &mut Values, listeners: &[Listener]) -> Result<Option<Identity>, String> {
+fn identity(
+    values: &mut FlagValues,
+    listeners: &[ListenerSettings],
+) -> Result<Option<Identity>, String> {
     let auto = values.boolean(Flag::AutoTls);
     let mutual = values.boolean(Flag::AutoMtls);
     match (values.path(Flag::CertFile), values.path(Flag::KeyFile)) {
@@ -180,15 +186,17 @@ fn identity(values: &mut Values, listeners: &[Listener]) -> Result<Option<Identi
 }
 
 /// Every name under which a client may reach this server.
-fn hosts(values: &Values, listeners: &[Listener]) -> Vec<String> {
+fn hosts(values: &FlagValues, listeners: &[ListenerSettings]) -> Vec<String> {
     let mut hosts = LOOPBACK_HOSTS.map(str::to_owned).to_vec();
     for url in values.list(Flag::AdvertiseClientUrls).iter().filter(|url| is_tcp(url)) {
         hosts.push(host_and_port(url).0.trim_matches(['[', ']']).to_owned());
     }
     hosts.extend(listeners.iter().filter_map(|listener| match &listener.address {
-        Address::Tcp(address) => Some(address.ip().to_string()),
+        ListenAddress::Tcp(address) => Some(address.ip().to_string()),
         // Clients verify a socket's file name, without any `:port`.
-        Address::Unix(path) => path.file_name()?.to_str()?.split(':').next().map(str::to_owned),
+        ListenAddress::Unix(path) => {
+            path.file_name()?.to_str()?.split(':').next().map(str::to_owned)
+        }
     }));
     hosts.retain(|host| host.is_ascii() && !host.is_empty());
     hosts.sort();
@@ -197,7 +205,10 @@ fn hosts(values: &Values, listeners: &[Listener]) -> Vec<String> {
 }
 
 /// As in etcd, either `--trusted-ca-file` or `--client-cert-auth` makes certificates mandatory.
-fn client_auth(values: &mut Values, listeners: &[Listener]) -> Result<Option<ClientAuth>, String> {
+fn client_auth(
+    values: &mut FlagValues,
+    listeners: &[ListenerSettings],
+) -> Result<Option<ClientAuth>, String> {
     let ca = values.path(Flag::TrustedCaFile);
     let has_ca = ca.is_some() || values.boolean(Flag::AutoMtls);
     if !has_ca && !values.boolean(Flag::ClientCertAuth) {
@@ -217,7 +228,7 @@ fn client_auth(values: &mut Values, listeners: &[Listener]) -> Result<Option<Cli
     }
     if !has_ca {
         let text = "--client-cert-auth would trust every CA of the operating system; add --trusted-ca-file FILE";
-        values.ignored.push(Ignored { text: text.to_owned(), harm: Harm::Always });
+        values.ignored.push(IgnoredSetting { text: text.to_owned(), harm: IgnoredHarm::Always });
     }
     let allowed_common_names = values.list(Flag::ClientCertAllowedCn);
     if values.is_set(Flag::ClientCertAllowedCn) && allowed_common_names.is_empty() {

@@ -2,7 +2,7 @@
 
 use super::source::SourceArgs;
 use crate::cmd::analysis::BrowseFlags;
-use crate::cmd::utl::Context;
+use crate::cmd::utl::UtlContext;
 use crate::cmd::{Error, Exit};
 
 #[derive(Debug, clap::Args)]
@@ -14,12 +14,12 @@ pub(in crate::cmd::utl) struct BrowseArgs {
 }
 
 #[cfg(not(feature = "browse"))]
-pub(super) fn run(_: &BrowseArgs, _: &mut Context) -> Result<Exit, Error> {
+pub(super) fn run(_: &BrowseArgs, _: &mut UtlContext) -> Result<Exit, Error> {
     Err(BrowseFlags::unavailable())
 }
 
 #[cfg(feature = "browse")]
-pub(super) fn run(args: &BrowseArgs, context: &mut Context) -> Result<Exit, Error> {
+pub(super) fn run(args: &BrowseArgs, context: &mut UtlContext) -> Result<Exit, Error> {
     use super::source::one_input;
     use crate::cmd::browse::Browser;
     use crate::cmd::offline::KeyInput;

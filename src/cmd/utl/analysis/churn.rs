@@ -5,9 +5,9 @@ use std::io::Write;
 
 use crate::cmd::analysis::{QueryArgs, SummaryFormat, tables};
 use crate::cmd::selection::warn_empty;
-use crate::cmd::utl::Context;
+use crate::cmd::utl::UtlContext;
 use crate::cmd::{Error, Exit, Progress};
-use crate::format::input::Subject;
+use crate::format::input::InputSubject;
 use crate::inspect::analysis::{churn, open_wal};
 use crate::keys::analysis::ChurnCounter;
 
@@ -22,12 +22,12 @@ pub(in crate::cmd::utl) struct ChurnArgs {
     args: Vec<OsString>,
 }
 
-pub(super) fn run(args: &ChurnArgs, context: &mut Context) -> Result<Exit, Error> {
+pub(super) fn run(args: &ChurnArgs, context: &mut UtlContext) -> Result<Exit, Error> {
     const USAGE: &str = "churn takes one data directory, WAL directory or WAL segment";
     let (query, files) = args.query.query_of_wal(&args.args).map_err(Error::usage)?;
     let [input] = &files[..] else { return Err(Error::usage(USAGE)) };
     let format = SummaryFormat::of(context.output()?.format);
-    let input = context.reader.input(input, None, Subject::Member)?;
+    let input = context.reader.input(input, None, InputSubject::Member)?;
     let log = open_wal(input.wal_dir().unwrap_or(input.path()), context.reader.opening.no_mmap)
         .map_err(|error| {
             Error::new(error).hint(format_args!("{USAGE}; for a snapshot, use `ekutl top`"))

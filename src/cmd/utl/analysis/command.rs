@@ -3,7 +3,7 @@
 use super::{browse, churn, diff, export, grep, history, k8s, ls, report, top, tree};
 use crate::cmd::analysis::GREP_HELP;
 use crate::cmd::parser;
-use crate::cmd::utl::Context;
+use crate::cmd::utl::UtlContext;
 use crate::cmd::utl::cli::reader_timeout;
 use crate::cmd::{Error, Exit, formats};
 
@@ -143,7 +143,7 @@ pub(in crate::cmd::utl) enum Command {
     K8s(k8s::K8sArgs),
 }
 
-pub(in crate::cmd::utl) fn run(command: &Command, context: &mut Context) -> Result<Exit, Error> {
+pub(in crate::cmd::utl) fn run(command: &Command, context: &mut UtlContext) -> Result<Exit, Error> {
     match command {
         Command::Browse(args) => browse::run(args, context),
         Command::Ls(args) => ls::run(args, context),

@@ -7,9 +7,9 @@ use crate::cmd::analysis::{KubernetesPrinter, note, unknown_outcome};
 use crate::cmd::output::OutputOptions;
 use crate::cmd::output::{write_hint, write_note};
 use crate::cmd::{Error, Mode, Progress};
-use crate::inspect::analysis::{DeletedKey, Rows, arrange, deleted};
+use crate::inspect::analysis::{DeletedKey, StoredRevisions, arrange, deleted};
 use crate::inspect::{Database, GetRequest, Keys};
-use crate::keys::analysis::Selector;
+use crate::keys::analysis::KeySelector;
 use crate::pb::mvccpb::KeyValue;
 use crate::recovery::WalHistory;
 
@@ -47,7 +47,7 @@ pub(in crate::cmd::utl) fn show_deleted(
     printer: Option<&KubernetesPrinter>,
     out: &mut dyn Write,
 ) -> Result<bool, Error> {
-    let rows = Rows::open(database)?;
+    let rows = StoredRevisions::open(database)?;
     crate::cmd::offline::resolve(&rows, request.revision)?;
     let progress = Progress::start(Mode::Native, "scanning");
     let found = deleted(&rows, request, &|done, total| progress.update(done, total))?;
@@ -65,7 +65,7 @@ pub(in crate::cmd::utl) fn show_deleted(
 pub(in crate::cmd::utl) fn show_deleted_in_wal(
     history: &WalHistory<'_>,
     request: &GetRequest,
-    selector: Option<&Selector>,
+    selector: Option<&KeySelector>,
     output: &OutputOptions,
     printer: Option<&KubernetesPrinter>,
     out: &mut dyn Write,

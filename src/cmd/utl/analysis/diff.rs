@@ -4,12 +4,14 @@ use std::ffi::OsString;
 use std::path::{Path, PathBuf};
 
 use super::source::SourceArgs;
-use crate::cmd::analysis::{Comparison, DiffFlags, DiffPrinter, SummaryFormat, warn_if_unmatched};
+use crate::cmd::analysis::{
+    DiffFlags, DiffPrinter, KeyComparison, SummaryFormat, warn_if_unmatched,
+};
 use crate::cmd::offline::{CheckArgs, KeyInput, file_source, resolve};
-use crate::cmd::utl::Context;
+use crate::cmd::utl::UtlContext;
 use crate::cmd::{Error, Exit, Progress};
-use crate::inspect::analysis::{Rows, Side, diff};
-use crate::keys::analysis::{Fetch, NO_PROGRESS, Selector, Source, Unmatched};
+use crate::inspect::analysis::{Side, StoredRevisions, diff};
+use crate::keys::analysis::{Fetch, KeySelector, KeySource, NO_PROGRESS, Unmatched};
 
 #[derive(Debug, clap::Args)]
 pub(in crate::cmd::utl) struct DiffArgs {
@@ -24,11 +26,11 @@ pub(in crate::cmd::utl) struct DiffArgs {
     args: Vec<OsString>,
 }
 
-pub(super) fn run(args: &DiffArgs, context: &mut Context) -> Result<Exit, Error> {
+pub(super) fn run(args: &DiffArgs, context: &mut UtlContext) -> Result<Exit, Error> {
     compare(args, context).map_err(|failure| failure.with_exit(Exit::CannotTell))
 }
 
-fn compare(args: &DiffArgs, context: &mut Context) -> Result<Exit, Error> {
+fn compare(args: &DiffArgs, context: &mut UtlContext) -> Result<Exit, Error> {
     let flags = &args.flags;
     let (selector, files) =
         flags.keys.with_optional_input(&args.args, 2, flags.has_revision()).map_err(Error::new)?;
@@ -40,7 +42,7 @@ fn compare(args: &DiffArgs, context: &mut Context) -> Result<Exit, Error> {
     let format = SummaryFormat::of(context.output()?.format);
     let printer = flags.printer(selector.root(), format).map_err(Error::new)?;
     let [rev_a, rev_b] = flags.revisions();
-    let show = |a: &Rows<'_>, b: &Rows<'_>, context: &mut Context| {
+    let show = |a: &StoredRevisions<'_>, b: &StoredRevisions<'_>, context: &mut UtlContext| {
         compare_databases(a, b, flags, &selector, &printer, format, context)
     };
     let is_member = |file: &Path| files.len() == 1 || file.is_dir();
@@ -75,13 +77,13 @@ fn compare(args: &DiffArgs, context: &mut Context) -> Result<Exit, Error> {
 }
 
 fn compare_databases(
-    a: &Rows<'_>,
-    b: &Rows<'_>,
+    a: &StoredRevisions<'_>,
+    b: &StoredRevisions<'_>,
     flags: &DiffFlags,
-    selector: &Selector,
+    selector: &KeySelector,
     printer: &DiffPrinter<'_>,
     format: SummaryFormat,
-    context: &mut Context,
+    context: &mut UtlContext,
 ) -> Result<Exit, Error> {
     let [rev_a, rev_b] = flags.revisions();
     let revisions = [resolve(a, rev_a)?, resolve(b, rev_b)?];
@@ -107,7 +109,7 @@ fn compare_databases(
         let new = change.b.map(|id| b.pair(id));
         Ok([old.transpose()?, new.transpose()?])
     }));
-    let found = Comparison {
+    let found = KeyComparison {
         revisions,
         changes,
         totals: (!flags.skips_changes()).then_some(diff.totals),

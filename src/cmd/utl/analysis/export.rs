@@ -7,10 +7,10 @@ use super::source::{SourceArgs, one_input};
 use crate::base::diagnostic::Diagnostic;
 use crate::cmd::analysis::{ExportFlags, SummaryFormat};
 use crate::cmd::offline::{KeyInput, file_source};
-use crate::cmd::selection::Keys;
-use crate::cmd::utl::Context;
+use crate::cmd::selection::CandidateKeys;
+use crate::cmd::utl::UtlContext;
 use crate::cmd::{Error, Exit};
-use crate::keys::analysis::{Selector, SourceError};
+use crate::keys::analysis::{KeySelector, SourceError};
 use crate::keys::key_file::export::Extent;
 use crate::keys::key_file::seed::KeyFile;
 use crate::recovery::WalUse;
@@ -28,7 +28,7 @@ pub(in crate::cmd::utl) struct ExportArgs {
     args: Vec<OsString>,
 }
 
-pub(super) fn run(args: &ExportArgs, context: &mut Context) -> Result<Exit, Error> {
+pub(super) fn run(args: &ExportArgs, context: &mut UtlContext) -> Result<Exit, Error> {
     let prepared = args.flags.prepare(&args.args, 1, args.source.force());
     let (mut export, files) = prepared.map_err(Error::usage)?;
     let format = SummaryFormat::of(context.output()?.format);
@@ -73,7 +73,7 @@ pub(super) fn run(args: &ExportArgs, context: &mut Context) -> Result<Exit, Erro
                 }
                 export.run_deleted(
                     deletions,
-                    Keys::Listed(&all),
+                    CandidateKeys::Listed(&all),
                     history.revision(),
                     &ttl,
                     format,
@@ -97,7 +97,11 @@ pub(super) fn run(args: &ExportArgs, context: &mut Context) -> Result<Exit, Erro
 
 /// Rejects the output of `get` if an export would claim more than that file shows. A checksum would
 /// vouch for an incomplete file, and a lease without a TTL would count as ended.
-fn check_convertible(file: &KeyFile, selector: &Selector, skip_leased: bool) -> Result<(), Error> {
+fn check_convertible(
+    file: &KeyFile,
+    selector: &KeySelector,
+    skip_leased: bool,
+) -> Result<(), Error> {
     let refusal = |reason: &str| {
         let hint = "export the cluster or a snapshot instead, or pass this file to `ekctl import`";
         Err(Error::new(format_args!("cannot export this file: {reason}")).hint(hint))

@@ -1,8 +1,8 @@
 //! `grep`: searches the keys and values of a database.
 
 use super::source::{SourceArgs, explain_order};
-use crate::cmd::analysis::{Filter, GrepFlags, SummaryFormat};
-use crate::cmd::utl::Context;
+use crate::cmd::analysis::{FilterStage, GrepFlags, SummaryFormat};
+use crate::cmd::utl::UtlContext;
 use crate::cmd::{Error, Exit};
 
 #[derive(Debug, clap::Args)]
@@ -13,11 +13,11 @@ pub(in crate::cmd::utl) struct GrepArgs {
     source: SourceArgs,
 }
 
-pub(super) fn run(args: &GrepArgs, context: &mut Context) -> Result<Exit, Error> {
+pub(super) fn run(args: &GrepArgs, context: &mut UtlContext) -> Result<Exit, Error> {
     search(args, context).map_err(|failure| failure.with_exit(Exit::CannotTell))
 }
 
-fn search(args: &GrepArgs, context: &mut Context) -> Result<Exit, Error> {
+fn search(args: &GrepArgs, context: &mut UtlContext) -> Result<Exit, Error> {
     let (grep, files) = args.flags.prepare(1).map_err(Error::usage)?;
     let format = SummaryFormat::of(context.output()?.format);
     let [input] = &files[..] else {
@@ -26,6 +26,6 @@ fn search(args: &GrepArgs, context: &mut Context) -> Result<Exit, Error> {
     let explain = |failure| explain_order(failure, args.flags.arguments(), "grep PATTERN");
     let input = args.source.input(input, context).map_err(explain)?;
     args.source.read(&input, grep.revision, context, |keys, context| {
-        Ok(grep.run(keys.source(), Filter::InSource, format, &mut context.out)?)
+        Ok(grep.run(keys.source(), FilterStage::InSource, format, &mut context.out)?)
     })
 }

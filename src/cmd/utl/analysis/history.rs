@@ -5,18 +5,18 @@ use super::source::{SourceArgs, explain_order, one_input};
 use super::who::WhoFinder;
 use crate::backup::WriteTimes;
 use crate::base::diagnostic::Diagnostic;
-use crate::cmd::analysis::{FindWho, HistoryFlags, HistoryStyle, HistoryView, Logged};
+use crate::cmd::analysis::{FindWho, HistoryFlags, HistoryStyle, HistoryView, WalOnlyChange};
 use crate::cmd::input::{Opened, environment};
 use crate::cmd::offline::{KeyInput, file_source};
-use crate::cmd::output::{Format, OutputOptions};
-use crate::cmd::utl::Context;
+use crate::cmd::output::{OutputFormat, OutputOptions};
+use crate::cmd::utl::UtlContext;
 use crate::cmd::{Error, Exit, Progress};
 use crate::format::data_dir::Kind;
-use crate::inspect::analysis::Rows;
-use crate::keys::analysis::{KeyHistory, Selector, Source};
-use crate::keys::kubernetes::Decoder;
+use crate::inspect::analysis::StoredRevisions;
+use crate::keys::analysis::{KeyHistory, KeySelector, KeySource};
+use crate::keys::kubernetes::ObjectDecoder;
 use crate::pb::mvccpb::Event;
-use crate::recovery::{Change, WalHistory, WalUse};
+use crate::recovery::{WalChange, WalHistory, WalUse};
 
 #[derive(Debug, clap::Args)]
 pub(in crate::cmd::utl) struct HistoryArgs {
@@ -32,7 +32,7 @@ pub(in crate::cmd::utl) struct HistoryArgs {
     source: SourceArgs,
 }
 
-pub(super) fn run(args: &HistoryArgs, context: &mut Context) -> Result<Exit, Error> {
+pub(super) fn run(args: &HistoryArgs, context: &mut UtlContext) -> Result<Exit, Error> {
     let (selector, files) = args.flags.selector(1).map_err(Error::usage)?;
     if args.flags.is_by_revision() && (args.who || args.from_wal) {
         return Err(Error::usage("--last and --since-rev cannot be used with --who or --from-wal")
@@ -61,7 +61,7 @@ pub(super) fn run(args: &HistoryArgs, context: &mut Context) -> Result<Exit, Err
     if args.from_wal {
         return args.source.open_wal_history(&input, usage, context, |wal, context| {
             let changes = wal.changes(&selector)?;
-            let cannot_mark = output.format.is_kubernetes() || output.format == Format::Table;
+            let cannot_mark = output.format.is_kubernetes() || output.format == OutputFormat::Table;
             for (change, number) in changes.iter().zip(1..) {
                 if cannot_mark && !change.is_proven {
                     let text = format_args!("the outcome of event {number} is unknown");
@@ -81,7 +81,7 @@ pub(super) fn run(args: &HistoryArgs, context: &mut Context) -> Result<Exit, Err
     }
     let opened = args.source.source(&input, context)?;
     opened.with_database(&context.reader.opening.clone(), |database| {
-        let rows = &Rows::open(database)?;
+        let rows = &StoredRevisions::open(database)?;
         let source = file_source(rows, 0)?;
         let progress = Progress::start(context.mode, "scanning");
         if let Some(recent) = args.flags.recent(&printer.style, source.revision()) {
@@ -107,7 +107,7 @@ pub(super) fn run(args: &HistoryArgs, context: &mut Context) -> Result<Exit, Err
 }
 
 /// Reads when the revisions were written, if the input is a continuous backup.
-fn read_times(input: &Opened, context: &Context) -> Result<Option<WriteTimes>, Error> {
+fn read_times(input: &Opened, context: &UtlContext) -> Result<Option<WriteTimes>, Error> {
     let Some(choice) = &input.backup else { return Ok(None) };
     let times = choice.write_times(&context.reader.options, &environment())?;
     for warning in &times.warnings {
@@ -117,11 +117,11 @@ fn read_times(input: &Opened, context: &Context) -> Result<Option<WriteTimes>, E
 }
 
 struct Printer<'a> {
-    selector: &'a Selector,
+    selector: &'a KeySelector,
     output: OutputOptions,
     style: HistoryStyle,
     /// Present with `--who`.
-    decoder: Option<Decoder>,
+    decoder: Option<ObjectDecoder>,
     times: Option<WriteTimes>,
     is_snapshot: bool,
 }
@@ -132,12 +132,12 @@ impl Printer<'_> {
         &self,
         history: KeyHistory<'_>,
         wal: Option<&WalHistory<'_>>,
-        changes: Option<&[Change]>,
-        context: &mut Context,
+        changes: Option<&[WalChange]>,
+        context: &mut UtlContext,
     ) -> Result<Exit, Error> {
         let logged = |at: usize| {
             let change = changes?[at];
-            Some(Logged { index: change.index?, outcome_unknown: !change.is_proven })
+            Some(WalOnlyChange { index: change.index?, outcome_unknown: !change.is_proven })
         };
         let who = self.decoder.as_ref().map(|decoder| {
             WhoFinder::new(self.selector, decoder, wal, changes, self.times.as_ref())

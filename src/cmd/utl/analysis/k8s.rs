@@ -3,9 +3,9 @@
 use super::source::{SourceArgs, one_input};
 use crate::cmd::analysis::check_revision;
 use crate::cmd::analysis::k8s::{
-    AuditFlags, DecodeArgs, EncodeArgs, ManifestFlags, Selected, Task,
+    AuditFlags, DecodeArgs, EncodeArgs, KubernetesTask, ManifestFlags, Selected,
 };
-use crate::cmd::utl::Context;
+use crate::cmd::utl::UtlContext;
 use crate::cmd::utl::cli::{reader_timeout, unused_timeout};
 use crate::cmd::{Error, Exit, formats};
 
@@ -65,7 +65,7 @@ enum Command {
     Encode(EncodeArgs),
 }
 
-pub(super) fn run(args: &K8sArgs, context: &mut Context) -> Result<Exit, Error> {
+pub(super) fn run(args: &K8sArgs, context: &mut UtlContext) -> Result<Exit, Error> {
     match &args.command {
         Command::Manifests { flags, source } => read("k8s manifests", flags, source, context),
         Command::Audit { flags, source } => read("k8s audit", flags, source, context),
@@ -76,9 +76,9 @@ pub(super) fn run(args: &K8sArgs, context: &mut Context) -> Result<Exit, Error> 
 
 fn read(
     name: &str,
-    task: &dyn Task,
+    task: &dyn KubernetesTask,
     source: &SourceArgs,
-    context: &mut Context,
+    context: &mut UtlContext,
 ) -> Result<Exit, Error> {
     let Selected { selector, rev, args } = task.selected();
     let (selector, inputs) = selector.with_inputs(args, 1).map_err(Error::usage)?;

@@ -2,7 +2,7 @@
 
 use super::source::{SourceArgs, explain_order, one_input};
 use crate::cmd::analysis::LsFlags;
-use crate::cmd::utl::Context;
+use crate::cmd::utl::UtlContext;
 use crate::cmd::{Error, Exit};
 
 #[derive(Debug, clap::Args)]
@@ -13,7 +13,7 @@ pub(in crate::cmd::utl) struct LsArgs {
     source: SourceArgs,
 }
 
-pub(super) fn run(args: &LsArgs, context: &mut Context) -> Result<Exit, Error> {
+pub(super) fn run(args: &LsArgs, context: &mut UtlContext) -> Result<Exit, Error> {
     let (ls, files) = args.flags.prepare(1).map_err(Error::usage)?;
     let format = context.output()?.format;
     let explain = |failure| explain_order(failure, args.flags.arguments(), "ls PREFIX");

@@ -13,13 +13,13 @@ use super::source::one_input;
 use crate::cmd::analysis::{OutFile, SummaryFormat, parse_delimiter};
 use crate::cmd::input::warn_about_lost_meta;
 use crate::cmd::output::escape_controls;
-use crate::cmd::utl::Context;
+use crate::cmd::utl::UtlContext;
 use crate::cmd::{Error, Exit, Progress};
-use crate::format::input::Subject;
-use crate::inspect::analysis::{Overview, Rows, overview};
+use crate::format::input::InputSubject;
+use crate::inspect::analysis::{DatabaseOverview, StoredRevisions, overview};
 use crate::inspect::verify::{Kind, Severity};
 use crate::inspect::{Database, HistoryError, database_path, with_steady_database};
-use crate::recovery::source::{self, Accept, Checks, Usage};
+use crate::recovery::source::{self, AcceptedLosses, Checks, InputUsage};
 use crate::recovery::{Depth, assess};
 
 #[derive(Debug, clap::Args)]
@@ -37,11 +37,11 @@ pub(in crate::cmd::utl) struct ReportArgs {
     args: Vec<OsString>,
 }
 
-pub(super) fn run(args: &ReportArgs, context: &mut Context) -> Result<Exit, Error> {
+pub(super) fn run(args: &ReportArgs, context: &mut UtlContext) -> Result<Exit, Error> {
     let delimiter = parse_delimiter(&args.delimiter).map_err(Error::usage)?;
     let format = SummaryFormat::of(context.output()?.format);
     let input = one_input("report", &args.args)?;
-    let opened = context.reader.input(input, args.wal_dir.as_deref(), Subject::Keys)?;
+    let opened = context.reader.input(input, args.wal_dir.as_deref(), InputSubject::Keys)?;
     context.reader.check_kind(&opened)?;
     warn_about_lost_meta(&opened);
     let file = if args.out == Path::new("-") {
@@ -54,13 +54,13 @@ pub(super) fn run(args: &ReportArgs, context: &mut Context) -> Result<Exit, Erro
     let files = opened.files(&context.reader.opening);
     let verified = assess(files, None, Depth::Full)?.report;
     let scan = |database: &Database<'_>| {
-        let rows = Rows::open(database)?;
+        let rows = StoredRevisions::open(database)?;
         Ok::<_, HistoryError>(overview(&rows, delimiter, &|done, total| {
             progress.update(done, total)
         }))
     };
     // The findings of the report cover what the checks would refuse.
-    let checks = Checks { accept: Accept::Everything, ..Checks::new(Usage::Read) };
+    let checks = Checks { accept: AcceptedLosses::Everything, ..Checks::new(InputUsage::Read) };
     let overview = if verified.kind != Kind::Snapshot
         && let Ok(source) = source::open(files, checks)
     {
@@ -70,8 +70,10 @@ pub(super) fn run(args: &ReportArgs, context: &mut Context) -> Result<Exit, Erro
     };
     drop(progress);
     // A damaged database still gets a report, with its findings.
-    let overview =
-        overview.unwrap_or_else(|error| Overview { errors: vec![error], ..Overview::default() });
+    let overview = overview.unwrap_or_else(|error| DatabaseOverview {
+        errors: vec![error],
+        ..DatabaseOverview::default()
+    });
     for error in &overview.errors {
         context.warn(format_args!("the report is incomplete: {error}"));
     }

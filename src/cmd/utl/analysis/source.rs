@@ -6,11 +6,11 @@ use std::path::{Path, PathBuf};
 use crate::cmd::analysis::ChecksumArgs;
 use crate::cmd::input::Opened;
 use crate::cmd::offline::{CheckArgs, KeyInput, StoredKeys};
-use crate::cmd::utl::Context;
+use crate::cmd::utl::UtlContext;
 use crate::cmd::{Error, ErrorKind};
-use crate::inspect::analysis::Rows;
+use crate::inspect::analysis::StoredRevisions;
 use crate::keys::key_file::seed::Verify;
-use crate::recovery::source::Source;
+use crate::recovery::source::CheckedInput;
 use crate::recovery::{WalHistory, WalUse};
 
 #[derive(Debug, clap::Args)]
@@ -34,13 +34,17 @@ impl SourceArgs {
     }
 
     /// Opens a database or a key file.
-    pub(super) fn input(&self, argument: &OsStr, context: &Context) -> Result<KeyInput, Error> {
+    pub(super) fn input(&self, argument: &OsStr, context: &UtlContext) -> Result<KeyInput, Error> {
         let verify = self.checksum.verify(Verify::IfHeader);
         KeyInput::open(argument, self.wal_dir.as_deref(), verify, &context.reader)
     }
 
     /// Checks a database, and replays its WAL.
-    pub(super) fn source(&self, input: &Opened, context: &Context) -> Result<Source, Error> {
+    pub(super) fn source(
+        &self,
+        input: &Opened,
+        context: &UtlContext,
+    ) -> Result<CheckedInput, Error> {
         input.open_source(self.checks.checks(), &context.reader)
     }
 
@@ -49,8 +53,8 @@ impl SourceArgs {
         &self,
         input: &KeyInput,
         revision: i64,
-        context: &mut Context,
-        read: impl FnOnce(StoredKeys<'_>, &mut Context) -> Result<T, Error>,
+        context: &mut UtlContext,
+        read: impl FnOnce(StoredKeys<'_>, &mut UtlContext) -> Result<T, Error>,
     ) -> Result<T, Error> {
         input.read(self.checks, revision, context, read)
     }
@@ -59,10 +63,12 @@ impl SourceArgs {
     pub(super) fn open<T>(
         &self,
         input: &Opened,
-        context: &mut Context,
-        read: impl FnOnce(&Rows<'_>, &mut Context) -> Result<T, Error>,
+        context: &mut UtlContext,
+        read: impl FnOnce(&StoredRevisions<'_>, &mut UtlContext) -> Result<T, Error>,
     ) -> Result<T, Error> {
-        input.read(self.checks, context, |database, context| read(&Rows::open(database)?, context))
+        input.read(self.checks, context, |database, context| {
+            read(&StoredRevisions::open(database)?, context)
+        })
     }
 
     /// Calls `read` with the history that the database and the WAL hold together.
@@ -70,8 +76,8 @@ impl SourceArgs {
         &self,
         input: &Opened,
         usage: WalUse,
-        context: &mut Context,
-        read: impl FnOnce(&WalHistory<'_>, &mut Context) -> Result<T, Error>,
+        context: &mut UtlContext,
+        read: impl FnOnce(&WalHistory<'_>, &mut UtlContext) -> Result<T, Error>,
     ) -> Result<T, Error> {
         input.open_wal_history(self.checks, usage, context, read)
     }

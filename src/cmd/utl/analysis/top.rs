@@ -8,7 +8,7 @@ use crate::cmd::analysis::{LiveTop, QueryArgs, SummaryFormat, count, tables};
 use crate::cmd::offline::KeyInput;
 use crate::cmd::output::humanize;
 use crate::cmd::selection::warn_empty;
-use crate::cmd::utl::Context;
+use crate::cmd::utl::UtlContext;
 use crate::cmd::{Error, Exit, Progress};
 use crate::inspect::analysis::{Top, top};
 
@@ -22,7 +22,7 @@ pub(in crate::cmd::utl) struct TopArgs {
     args: Vec<OsString>,
 }
 
-pub(super) fn run(args: &TopArgs, context: &mut Context) -> Result<Exit, Error> {
+pub(super) fn run(args: &TopArgs, context: &mut UtlContext) -> Result<Exit, Error> {
     let (query, files) = args.query.query(&args.args, 1).map_err(Error::usage)?;
     let format = SummaryFormat::of(context.output()?.format);
     let input = match args.source.input(one_input("top", &files)?, context)? {

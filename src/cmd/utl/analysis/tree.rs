@@ -2,7 +2,7 @@
 
 use super::source::{SourceArgs, explain_order, one_input};
 use crate::cmd::analysis::TreeFlags;
-use crate::cmd::utl::Context;
+use crate::cmd::utl::UtlContext;
 use crate::cmd::{Error, Exit};
 
 #[derive(Debug, clap::Args)]
@@ -13,7 +13,7 @@ pub(in crate::cmd::utl) struct TreeArgs {
     source: SourceArgs,
 }
 
-pub(super) fn run(args: &TreeArgs, context: &mut Context) -> Result<Exit, Error> {
+pub(super) fn run(args: &TreeArgs, context: &mut UtlContext) -> Result<Exit, Error> {
     let (selector, files) = args.flags.selector(1).map_err(Error::usage)?;
     let output = context.output()?;
     let explain = |failure| explain_order(failure, args.flags.arguments(), "tree PREFIX");

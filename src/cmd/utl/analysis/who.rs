@@ -6,12 +6,12 @@ use std::io;
 
 use crate::backup::WriteTimes;
 use crate::cmd::analysis::{FindWho, UnprovenRequest, Who};
-use crate::keys::analysis::Selector;
+use crate::keys::analysis::KeySelector;
 use crate::keys::analysis::kubernetes_client::{ClientTracker, FoundClient, UnknownClient};
-use crate::keys::kubernetes::{Decoder, Root};
+use crate::keys::kubernetes::{KubernetesRoot, ObjectDecoder};
 use crate::pb::mvccpb::KeyValue;
 use crate::recovery::{
-    Change, Error, LoggedRequests, RequestKind, RequestedWrite, Unattributed, WalHistory,
+    Error, LoggedRequests, RequestKind, RequestedWrite, Unattributed, WalChange, WalHistory,
 };
 
 const NO_TIMES: &str = "only a continuous backup records times";
@@ -19,7 +19,7 @@ const NO_TIMES: &str = "only a continuous backup records times";
 pub(super) struct WhoFinder<'a> {
     senders: Option<Senders<'a>>,
     /// An item for each event, if the events come from the WAL.
-    changes: Option<&'a [Change]>,
+    changes: Option<&'a [WalChange]>,
     times: Option<&'a WriteTimes>,
     clients: RefCell<ClientTracker<'a>>,
 }
@@ -34,8 +34,8 @@ struct Senders<'a> {
     matched_end: Cell<usize>,
     /// A key, and the last position that puts each of its values, by checksum.
     last_puts: RefCell<(Vec<u8>, HashMap<u32, usize>)>,
-    root: &'a Root,
-    decoder: &'a Decoder,
+    root: &'a KubernetesRoot,
+    decoder: &'a ObjectDecoder,
     /// The tracker of the logged values, and the position that it reads next.
     cursor: RefCell<(ClientTracker<'a>, usize)>,
     clients: RefCell<HashMap<usize, FoundClient>>,
@@ -43,10 +43,10 @@ struct Senders<'a> {
 
 impl<'a> WhoFinder<'a> {
     pub(super) fn new(
-        selector: &'a Selector,
-        decoder: &'a Decoder,
+        selector: &'a KeySelector,
+        decoder: &'a ObjectDecoder,
         wal: Option<&'a WalHistory<'a>>,
-        changes: Option<&'a [Change]>,
+        changes: Option<&'a [WalChange]>,
         times: Option<&'a WriteTimes>,
     ) -> Result<Self, Error> {
         let senders = wal.map(|wal| Senders::new(wal, selector, decoder)).transpose()?;
@@ -99,8 +99,8 @@ impl FindWho for WhoFinder<'_> {
 impl<'a> Senders<'a> {
     fn new(
         wal: &'a WalHistory<'a>,
-        selector: &'a Selector,
-        decoder: &'a Decoder,
+        selector: &'a KeySelector,
+        decoder: &'a ObjectDecoder,
     ) -> Result<Self, Error> {
         let requests = wal.requests(selector)?;
         let root = selector.root();

@@ -4,11 +4,11 @@ use std::ffi::OsString;
 use std::path::Path;
 
 use super::{list, prune, restore};
-use crate::backup::{self, Backup, Keyring};
+use crate::backup::{self, BackupCatalog, BackupKeyring};
 use crate::cmd::analysis::SummaryFormat;
 use crate::cmd::input::environment;
 use crate::cmd::parser::NATIVE_ONLY;
-use crate::cmd::utl::Context;
+use crate::cmd::utl::UtlContext;
 use crate::cmd::utl::cli::unused_timeout;
 use crate::cmd::{Error, Exit, Mode, Progress, formats};
 
@@ -82,16 +82,16 @@ pub(super) struct SourceArgs {
 }
 
 impl SourceArgs {
-    pub(super) fn open(&self) -> Result<Backup, Error> {
+    pub(super) fn open(&self) -> Result<BackupCatalog, Error> {
         open(&self.args, self.chain.as_deref())
     }
 
     /// Opens only the newest chain, unless the user chose another one.
-    pub(super) fn open_newest(&self) -> Result<Backup, Error> {
+    pub(super) fn open_newest(&self) -> Result<BackupCatalog, Error> {
         if self.chain.is_some() {
             return self.open();
         }
-        Backup::open_newest(location(&self.args)?, &environment()).map_err(Error::from)
+        BackupCatalog::open_newest(location(&self.args)?, &environment()).map_err(Error::from)
     }
 }
 
@@ -105,7 +105,7 @@ pub(super) struct VerifyArgs {
 }
 
 impl VerifyArgs {
-    pub(super) fn open(&self) -> Result<Backup, Error> {
+    pub(super) fn open(&self) -> Result<BackupCatalog, Error> {
         match (self.newest, &self.source.chain) {
             (false, _) => self.source.open(),
             (true, None) => self.source.open_newest(),
@@ -114,8 +114,8 @@ impl VerifyArgs {
     }
 }
 
-pub(super) fn open(args: &[OsString], chain: Option<&str>) -> Result<Backup, Error> {
-    Backup::open(location(args)?, chain, &environment()).map_err(Error::from)
+pub(super) fn open(args: &[OsString], chain: Option<&str>) -> Result<BackupCatalog, Error> {
+    BackupCatalog::open(location(args)?, chain, &environment()).map_err(Error::from)
 }
 
 fn location(args: &[OsString]) -> Result<&Path, Error> {
@@ -125,13 +125,13 @@ fn location(args: &[OsString]) -> Result<&Path, Error> {
     }
 }
 
-pub(super) fn keyring(context: &Context) -> Keyring {
-    Keyring::for_reading(context.reader.options.identities.clone())
+pub(super) fn keyring(context: &UtlContext) -> BackupKeyring {
+    BackupKeyring::for_reading(context.reader.options.identities.clone())
 }
 
 /// Runs `work` with a progress bar.
 pub(super) fn with_progress<T>(
-    context: &Context,
+    context: &UtlContext,
     activity: &str,
     work: impl FnOnce(&dyn Fn(u64, u64)) -> Result<T, backup::Error>,
 ) -> Result<T, Error> {
@@ -139,7 +139,7 @@ pub(super) fn with_progress<T>(
     work(&|done, total| progress.update(done, total)).map_err(Error::from)
 }
 
-pub(in crate::cmd::utl) fn run(args: &BackupArgs, context: &mut Context) -> Result<Exit, Error> {
+pub(in crate::cmd::utl) fn run(args: &BackupArgs, context: &mut UtlContext) -> Result<Exit, Error> {
     let output = context.output()?;
     let format = SummaryFormat::of(output.format);
     // Exit code 1 is a verdict of `list` and `verify`.

@@ -4,11 +4,11 @@ use std::io::{self, Write};
 use std::time::Duration;
 
 use super::command::{SourceArgs, VerifyArgs, keyring, with_progress};
-use crate::backup::{BackupTime, Listing};
+use crate::backup::{BackupListing, BackupTime};
 use crate::base::text::duration::parse_age;
 use crate::cmd::analysis::{SummaryFormat, count};
 use crate::cmd::output::{escape_controls, humanize};
-use crate::cmd::utl::Context;
+use crate::cmd::utl::UtlContext;
 use crate::cmd::{Error, Exit};
 
 #[derive(Debug, clap::Args)]
@@ -29,7 +29,7 @@ pub(super) struct ListArgs {
 pub(super) fn list(
     args: &ListArgs,
     format: SummaryFormat,
-    context: &mut Context,
+    context: &mut UtlContext,
 ) -> Result<Exit, Error> {
     if args.since.is_some() && !args.strict {
         return Err(Error::usage("--since needs --strict"));
@@ -51,7 +51,7 @@ pub(super) fn list(
 pub(super) fn verify(
     args: &VerifyArgs,
     format: SummaryFormat,
-    context: &mut Context,
+    context: &mut UtlContext,
 ) -> Result<Exit, Error> {
     let backup = args.open()?;
     let temporary = &context.reader.opening.temporary;
@@ -61,12 +61,16 @@ pub(super) fn verify(
     report(&listing, format, context)
 }
 
-fn report(listing: &Listing, format: SummaryFormat, context: &mut Context) -> Result<Exit, Error> {
+fn report(
+    listing: &BackupListing,
+    format: SummaryFormat,
+    context: &mut UtlContext,
+) -> Result<Exit, Error> {
     format.write(listing, &mut context.out, write_text)?;
     Ok(if listing.problems.is_empty() { Exit::Success } else { Exit::Error })
 }
 
-fn write_text(listing: &Listing, out: &mut dyn Write) -> io::Result<()> {
+fn write_text(listing: &BackupListing, out: &mut dyn Write) -> io::Result<()> {
     for chain in &listing.chains {
         if let Some([first, last]) = chain.gap_before {
             writeln!(out, "gap: revisions {first} to {last} cannot be restored\n")?;
@@ -147,7 +151,7 @@ fn describe_data(is_encrypted: Option<bool>) -> &'static str {
 }
 
 /// Says what was checked, for a listing without problems.
-fn verdict(listing: &Listing) -> String {
+fn verdict(listing: &BackupListing) -> String {
     let verified = Vec::from_iter(listing.chains.iter().flat_map(|chain| &chain.hashes));
     let locked = listing.chains.iter().filter(|chain| chain.checksums_only).count();
     if locked > 0 {

@@ -4,11 +4,11 @@ use std::ffi::OsString;
 use std::time::Duration;
 
 use super::command::{open, with_progress};
-use crate::backup::{BackupTime, Retention};
+use crate::backup::{BackupRetention, BackupTime};
 use crate::cmd::analysis::{SummaryFormat, count};
 use crate::cmd::output::humanize;
 use crate::cmd::period::parse_period;
-use crate::cmd::utl::Context;
+use crate::cmd::utl::UtlContext;
 use crate::cmd::{Error, Exit};
 
 #[derive(Debug, clap::Args)]
@@ -32,13 +32,13 @@ pub(super) struct PruneArgs {
 pub(super) fn run(
     args: &PruneArgs,
     format: SummaryFormat,
-    context: &mut Context,
+    context: &mut UtlContext,
 ) -> Result<Exit, Error> {
     if args.keep.is_none() && args.keep_for.is_none() {
         return Err(Error::usage("say what to keep, with --keep or --keep-for"));
     }
     let now = BackupTime::now();
-    let retention = Retention {
+    let retention = BackupRetention {
         chains: args.keep.unwrap_or(1).try_into().unwrap_or(usize::MAX),
         since: args.keep_for.map(|age| now.minus(age)),
         now,

@@ -4,14 +4,14 @@ use std::path::PathBuf;
 use std::time::Duration;
 
 use super::command::{SourceArgs, keyring, with_progress};
-use crate::backup::{RestoreOptions, Target, is_url};
+use crate::backup::{RestoreOptions, RestorePoint, is_url};
 use crate::base::text::shell::quote_path;
 use crate::cmd::analysis::{SummaryFormat, count, reject_age_name};
 use crate::cmd::output::{escape_controls, humanize};
 use crate::cmd::period::{parse_period, parse_time};
-use crate::cmd::utl::Context;
+use crate::cmd::utl::UtlContext;
 use crate::cmd::{Error, Exit};
-use crate::format::input::History;
+use crate::format::input::HistoryRetention;
 
 const DEFAULT_QUOTA: u64 = 2 << 30;
 
@@ -40,13 +40,13 @@ pub(super) struct RestoreArgs {
 pub(in crate::cmd::utl) fn parse_target(
     revision: Option<i64>,
     time: Option<&str>,
-) -> Result<Target, Error> {
+) -> Result<RestorePoint, Error> {
     match (revision, time) {
-        (None, None) => Ok(Target::Latest),
-        (Some(revision @ 1..), None) => Ok(Target::Revision(revision)),
+        (None, None) => Ok(RestorePoint::Latest),
+        (Some(revision @ 1..), None) => Ok(RestorePoint::Revision(revision)),
         (Some(_), None) => Err(Error::usage("--to-rev must be at least 1")),
         (None, Some(time)) => parse_time(time)
-            .map(Target::Time)
+            .map(RestorePoint::Time)
             .map_err(|error| Error::usage(format!("--to-time: {error}"))),
         (Some(_), Some(_)) => Err(Error::usage("use either --to-rev or --to-time")),
     }
@@ -55,7 +55,7 @@ pub(in crate::cmd::utl) fn parse_target(
 pub(super) fn run(
     args: &RestoreArgs,
     format: SummaryFormat,
-    context: &mut Context,
+    context: &mut UtlContext,
 ) -> Result<Exit, Error> {
     let target = parse_target(args.to_rev, args.to_time.as_deref())?;
     let path = (args.out.as_deref())
@@ -69,9 +69,9 @@ pub(super) fn run(
         keyring: keyring(context),
         min_lease_ttl: args.min_lease_ttl.unwrap_or_default(),
         history: match args.compact {
-            None => History::DropIfLarge,
-            Some(true) => History::Drop,
-            Some(false) => History::Keep,
+            None => HistoryRetention::DropIfLarge,
+            Some(true) => HistoryRetention::Drop,
+            Some(false) => HistoryRetention::Keep,
         },
     };
     let mut restored = with_progress(context, "restoring", |progress| {

@@ -3,14 +3,14 @@
 use std::io::Write;
 use std::slice;
 
-use super::{Context, Error, GetArgs};
+use super::{Error, GetArgs, UtlContext};
 use crate::cmd::analysis::{Get, KubernetesPrinter, get_hints};
 use crate::cmd::offline::file_source;
-use crate::cmd::output::{Format, OutputOptions, RangeWriter, write_count};
+use crate::cmd::output::{OutputFormat, OutputOptions, RangeWriter, write_count};
 use crate::cmd::utl::analysis::{show_deleted, show_deleted_in_wal};
-use crate::inspect::analysis::Rows;
+use crate::inspect::analysis::StoredRevisions;
 use crate::inspect::{self, Database, GetRequest, HistoryError, Keys};
-use crate::keys::analysis::{Selector, Source};
+use crate::keys::analysis::{KeySelector, KeySource};
 use crate::pb::etcdserverpb::ResponseHeader;
 use crate::recovery::WalHistory;
 
@@ -31,23 +31,23 @@ pub(super) struct Printer {
     deleted: bool,
     has_range_end: bool,
     /// Set by the selection flags.
-    selector: Option<Selector>,
+    selector: Option<KeySelector>,
 }
 
 impl Printer {
     /// Checks the output flags against each other.
     pub(super) fn new(
         args: &GetArgs,
-        selector: Option<Selector>,
-        context: &mut Context,
+        selector: Option<KeySelector>,
+        context: &mut UtlContext,
     ) -> Result<Self, Error> {
         let format = context.output()?.format;
         let name = format.name();
         let invalid = |text: &str| Err(Error::usage(text));
-        if args.range.print_value_only && format != Format::Simple {
+        if args.range.print_value_only && format != OutputFormat::Simple {
             return invalid("print-value-only is only for `--write-out=simple`");
         }
-        if args.range.keys_only && (format == Format::Raw || format.is_kubernetes()) {
+        if args.range.keys_only && (format == OutputFormat::Raw || format.is_kubernetes()) {
             return invalid(&format!(
                 "--keys-only cannot be used with -w {name}, which prints values"
             ));
@@ -57,8 +57,8 @@ impl Printer {
         }
         if args.hex {
             match format {
-                Format::Simple | Format::Fields => {}
-                Format::Json | Format::Protobuf => {
+                OutputFormat::Simple | OutputFormat::Fields => {}
+                OutputFormat::Json | OutputFormat::Protobuf => {
                     context.warn(format_args!("--hex has no effect with -w {name}"));
                 }
                 _ => return invalid(&format!("--hex cannot be used with -w {name}")),
@@ -99,12 +99,12 @@ impl Printer {
     /// Prints the keys of any source. Returns whether any was found.
     pub(super) fn print_source(
         &self,
-        source: &dyn Source,
+        source: &dyn KeySource,
         request: &GetRequest,
         header: ResponseHeader,
         out: &mut dyn Write,
     ) -> Result<bool, Error> {
-        let all = Selector::all();
+        let all = KeySelector::all();
         let selector = self.selector.as_ref().unwrap_or(&all);
         let printer = self.kubernetes.as_ref();
         let get = Get { selector, request, header, output: self.output, printer };
@@ -123,7 +123,7 @@ impl Printer {
         out: &mut dyn Write,
     ) -> Result<bool, Error> {
         if self.selector.is_some() {
-            let rows = Rows::open(database)?;
+            let rows = StoredRevisions::open(database)?;
             let header = ResponseHeader {
                 cluster_id: origin.cluster_id,
                 member_id: origin.member_id,
@@ -139,7 +139,7 @@ impl Printer {
         let found = inspect::get(database, request).map_err(|error| match error {
             HistoryError::OutOfRange(error) => {
                 let failure = Error::new(format!("etcdserver: {error}"));
-                match Rows::open(database) {
+                match StoredRevisions::open(database) {
                     Ok(rows) => failure.hint(format_args!(
                         "the database has revisions {} to {}",
                         rows.compact_revision().max(1),

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use crate::base::calendar::Timestamp;
-use crate::deployment::server_log::{Options, Report, Span, Time};
+use crate::deployment::server_log::{LogSpan, LogTimeRange, ServerLogReport, Time};
 
 pub(super) struct Clock {
     /// The first and the last time that the report covers.
@@ -11,7 +11,7 @@ pub(super) struct Clock {
 }
 
 impl Clock {
-    pub(super) fn new(report: &Report, options: Options) -> Self {
+    pub(super) fn new(report: &ServerLogReport, options: LogTimeRange) -> Self {
         let timed = || report.authors().filter(|member| member.last.utc().is_some());
         let first = timed().map(|it| it.first).min().map(|it| it.max(options.since.unwrap_or(it)));
         let last = timed().map(|it| it.last).max().map(|it| it.min(options.until.unwrap_or(it)));
@@ -24,7 +24,7 @@ impl Clock {
         format(time, if is_clear { Timestamp::clock } else { date_and_clock })
     }
 
-    pub(super) fn span(&self, span: &Span) -> String {
+    pub(super) fn span(&self, span: &LogSpan) -> String {
         match self.time(span.first) {
             first if first == self.time(span.last) => first,
             first => format!("{first} to {}", after(span.first, span.last)),

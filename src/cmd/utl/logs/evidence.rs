@@ -5,7 +5,7 @@ use std::io;
 
 use super::layout::{Printer, times};
 use crate::cmd::output::single_line;
-use crate::deployment::server_log::{Phase, Report, StarterError};
+use crate::deployment::server_log::{ProblemPhase, ServerLogReport, StarterError};
 
 /// The most rows without `--all`.
 const MAX_ERRORS: usize = 5;
@@ -93,8 +93,8 @@ impl Printer<'_> {
 }
 
 /// Returns whether a failed start or an exit in the list of problems already shows `error`.
-fn is_shown_as_problem(error: &StarterError, report: &Report) -> bool {
-    let mut exits = report.problems.iter().filter(|problem| problem.phase != Phase::Running);
+fn is_shown_as_problem(error: &StarterError, report: &ServerLogReport) -> bool {
+    let mut exits = report.problems.iter().filter(|problem| problem.phase != ProblemPhase::Running);
     if error.is_status {
         exits.any(|exit| exit.ended.is_none() && exit.span.file == error.span.file)
     } else {

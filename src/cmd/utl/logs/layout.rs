@@ -9,13 +9,13 @@ use crate::base::text::count;
 use crate::cmd::output::columns::{align, split_word};
 use crate::cmd::output::fit::paragraph;
 use crate::cmd::output::single_line;
-use crate::deployment::server_log::{Options, Report, Span};
+use crate::deployment::server_log::{LogSpan, LogTimeRange, ServerLogReport};
 
 /// On a terminal, a longer path is shortened if the list of logs has the rest.
 pub(super) const MAX_PATH_COLUMNS: usize = 24;
 
 pub(super) struct Printer<'a> {
-    pub(super) report: &'a Report,
+    pub(super) report: &'a ServerLogReport,
     pub(super) clock: Clock,
     all: bool,
     /// The width of the terminal, if there is one.
@@ -29,8 +29,8 @@ pub(super) struct Printer<'a> {
 
 impl<'a> Printer<'a> {
     pub(super) fn new(
-        report: &'a Report,
-        options: Options,
+        report: &'a ServerLogReport,
+        options: LogTimeRange,
         all: bool,
         width: Option<usize>,
         out: &'a mut dyn Write,
@@ -53,7 +53,7 @@ impl<'a> Printer<'a> {
     }
 
     /// Formats the file and the line of a row that names `member`.
-    pub(super) fn place(&self, member: Option<&str>, span: &Span) -> String {
+    pub(super) fn place(&self, member: Option<&str>, span: &LogSpan) -> String {
         let mut path = self.short_path(&span.file);
         let is_too_long = self.width.is_some() && path.width() > MAX_PATH_COLUMNS;
         if is_too_long
@@ -166,7 +166,7 @@ pub(super) fn shared_directory<'f>(mut files: impl Iterator<Item = &'f String> +
 }
 
 /// Returns the longest domain that ends the name of every member, with its leading dot.
-fn shared_domain(report: &Report) -> Option<&str> {
+fn shared_domain(report: &ServerLogReport) -> Option<&str> {
     let first = &report.members.first()?.name;
     for (dot, _) in first.match_indices('.') {
         let suffix = &first[dot..];

@@ -10,9 +10,9 @@ use crate::base::diagnostic::Diagnostic;
 use crate::base::text::count;
 use crate::cmd::output::fit::{paragraph, terminal_width};
 use crate::cmd::output::{
-    Encoding, Format, OutputOptions, humanize, single_line, table, write_note,
+    Encoding, OutputFormat, OutputOptions, humanize, single_line, table, write_note,
 };
-use crate::deployment::server_log::{Coverage, RequestReport, RequestRow};
+use crate::deployment::server_log::{RequestCoverage, RequestReport, RequestRow};
 
 const HEADINGS: [&str; 8] = ["CLIENT", "METHOD", "PREFIX", "COUNT", "IN", "OUT", "TIME", "LONGEST"];
 const DEFAULT_ROWS: usize = 20;
@@ -25,8 +25,8 @@ pub(super) fn write(
 ) -> io::Result<()> {
     let mut rows = report.rows.iter().map(|row| row_json(row, output.encoding()));
     match output.format {
-        Format::Simple => write_text(report, all, out),
-        Format::Ndjson => {
+        OutputFormat::Simple => write_text(report, all, out),
+        OutputFormat::Ndjson => {
             for note in notes(report) {
                 write_note(single_line(&note));
             }
@@ -100,20 +100,24 @@ fn duration(time: Duration) -> String {
 fn notes(report: &RequestReport) -> Vec<String> {
     const UNKNOWN: &str = "cannot tell whether the log has every request";
     let mut notes: Vec<String> = vec![match (report.coverage, report.shortest_warning) {
-        (Coverage::All, _) => {
+        (RequestCoverage::All, _) => {
             "etcd logged every request while it ran with --log-level debug".into()
         }
-        (Coverage::Slow, _) => "the log has only slow requests, of 300 ms or more".into(),
-        (Coverage::Sampled, _) => "the counts may be far too low: the log reaches 100 requests in \
+        (RequestCoverage::Slow, _) => "the log has only slow requests, of 300 ms or more".into(),
+        (RequestCoverage::Sampled, _) => {
+            "the counts may be far too low: the log reaches 100 requests in \
             a second, after which etcd logs only every hundredth"
-            .into(),
-        (Coverage::Unknown, Some(shortest)) => {
+                .into()
+        }
+        (RequestCoverage::Unknown, Some(shortest)) => {
             format!("{UNKNOWN}; the fastest that etcd logged as slow took {}", duration(shortest))
         }
-        (Coverage::Unknown, None) => UNKNOWN.into(),
+        (RequestCoverage::Unknown, None) => UNKNOWN.into(),
     }];
     let has_low_threshold = report.shortest_warning.is_some_and(|it| it.as_millis() < 10);
-    if matches!(report.coverage, Coverage::Slow | Coverage::Unknown) && !has_low_threshold {
+    if matches!(report.coverage, RequestCoverage::Slow | RequestCoverage::Unknown)
+        && !has_low_threshold
+    {
         notes.push(
             "to log every request, give each member --warning-unary-request-duration 1ns; before \
              3.6, use --log-level debug (3.4's default format: --debug), which can also log \

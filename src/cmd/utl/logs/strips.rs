@@ -1,7 +1,9 @@
 //! Draws slow requests, slow syncs and leader changes on one time axis.
 
 use super::clock::Clock;
-use crate::deployment::server_log::{Activity, LeaderChange, Member, Report, Time};
+use crate::deployment::server_log::{
+    LeaderChange, LoggedMember, ServerLogReport, SlowActivity, Time,
+};
 
 const BARS: [char; 8] = ['▁', '▂', '▃', '▄', '▅', '▆', '▇', '█'];
 const QUIET: char = '·';
@@ -10,7 +12,7 @@ pub(super) const LEGEND: &str =
     "▁▄█ slow requests  S slow sync  E election  H handover  L other new leader";
 
 /// Returns a label and a strip for each row, or nothing if there is nothing to compare.
-pub(super) fn rows(report: &Report, clock: &Clock, columns: usize) -> Vec<Vec<String>> {
+pub(super) fn rows(report: &ServerLogReport, clock: &Clock, columns: usize) -> Vec<Vec<String>> {
     let Some((first, last)) = clock.period.filter(|(a, b)| b.since(*a).as_secs() > 0) else {
         return Vec::new();
     };
@@ -18,7 +20,7 @@ pub(super) fn rows(report: &Report, clock: &Clock, columns: usize) -> Vec<Vec<St
         let share = time.since(first).div_duration_f64(last.since(first));
         ((share * columns as f64) as usize).min(columns - 1)
     };
-    let sums = |member: &Member, count: fn(&Activity) -> u64| {
+    let sums = |member: &LoggedMember, count: fn(&SlowActivity) -> u64| {
         let mut sums = vec![0; columns];
         for activity in member.activity.iter().filter(|it| it.time.utc().is_some()) {
             sums[column(activity.time)] += count(activity);

@@ -10,12 +10,12 @@ use super::clock::{after, dated_range, duration};
 use super::layout::{MAX_PATH_COLUMNS, Printer, shared_directory, times};
 use super::strips;
 use crate::base::calendar::utc_minute;
-use crate::base::causes::{CauseId, Group};
+use crate::base::causes::{CauseGroup, CauseId};
 use crate::base::text::count;
 use crate::cmd::output::columns::align;
 use crate::cmd::output::humanize;
 use crate::deployment::server_log::{
-    Event, EventKind, MAX_LINE_BYTES, Options, Phase, Problem, Report,
+    EventKind, LogEvent, LogProblem, LogTimeRange, MAX_LINE_BYTES, ProblemPhase, ServerLogReport,
 };
 
 /// The most rows without `--all`.
@@ -34,8 +34,8 @@ const UNATTRIBUTED: &str = "The lines of several members are mixed without a pre
     of some is unknown. Use one file per member, or `kubectl logs --prefix`.";
 
 pub(super) fn write(
-    report: &Report,
-    options: Options,
+    report: &ServerLogReport,
+    options: LogTimeRange,
     all: bool,
     width: Option<usize>,
     out: &mut dyn Write,
@@ -77,7 +77,7 @@ impl Printer<'_> {
             self.line("", UNATTRIBUTED)?;
         }
         if self.report.problems.is_empty() {
-            let Report { starter_errors, warnings, slow_requests, .. } = self.report;
+            let ServerLogReport { starter_errors, warnings, slow_requests, .. } = self.report;
             let slow = slow_requests.members.iter().map(|it| it.expensive + it.waited + it.other);
             let counts = [
                 (starter_errors.len() as u64, "outside error"),
@@ -94,13 +94,13 @@ impl Printer<'_> {
         }
         writeln!(self.out, "Problems")?;
         let mut groups: Vec<_> = self.report.problems.chunk_by(|a, b| a.kind == b.kind).collect();
-        let is_open = |it: &Problem| it.ended.is_none() && !it.kind.is_in(Group::Momentary);
+        let is_open = |it: &LogProblem| it.ended.is_none() && !it.kind.is_in(CauseGroup::Momentary);
         groups.sort_by_key(|group| !group.iter().any(is_open));
         groups.into_iter().try_for_each(|group| self.problems_of_a_kind(group))
     }
 
-    fn problems_of_a_kind(&mut self, group: &[Problem]) -> io::Result<()> {
-        let Problem { meaning, next_step, .. } = group[0];
+    fn problems_of_a_kind(&mut self, group: &[LogProblem]) -> io::Result<()> {
+        let LogProblem { meaning, next_step, .. } = group[0];
         if meaning.starts_with("etcd") {
             self.line("  ", meaning)?;
         } else {
@@ -129,12 +129,12 @@ impl Printer<'_> {
         self.line("    Next: ", next_step)
     }
 
-    fn problem_row(&self, problem: &Problem) -> Vec<String> {
+    fn problem_row(&self, problem: &LogProblem) -> Vec<String> {
         let member = self.name(&problem.member);
         let span = &problem.span;
         let who = match (problem.phase, problem.peer.as_ref().map(|it| self.name(it))) {
-            (Phase::FailedStart, _) => format!("{member} failed to start"),
-            (Phase::Exit, _) if problem.detail.is_some() => format!("{member} exited"),
+            (ProblemPhase::FailedStart, _) => format!("{member} failed to start"),
+            (ProblemPhase::Exit, _) if problem.detail.is_some() => format!("{member} exited"),
             (_, Some(peer)) if problem.kind == CauseId::Eviction => {
                 format!("{member} evicted {peer}")
             }
@@ -147,7 +147,7 @@ impl Printer<'_> {
         };
         let mut times = times(span.count);
         times.extend(problem.longest.map(|longest| format!(", up to {}", duration(longest))));
-        if problem.phase == Phase::Running && problem.periods.len() > 1 {
+        if problem.phase == ProblemPhase::Running && problem.periods.len() > 1 {
             let lengths =
                 problem.periods.iter().map(|it| it.ended.unwrap_or(it.last).since(it.first));
             let longest = duration(lengths.max().unwrap_or_default());
@@ -155,7 +155,7 @@ impl Printer<'_> {
         }
         let end = match problem.ended {
             Some(time) => format!("ended {}", after(span.last, time)),
-            None if problem.phase != Phase::Running => "no end logged".to_owned(),
+            None if problem.phase != ProblemPhase::Running => "no end logged".to_owned(),
             None if problem.quiet_seconds >= MIN_QUIET_SECONDS => {
                 format!("not seen for {}", duration(Duration::from_secs(problem.quiet_seconds)))
             }
@@ -165,7 +165,7 @@ impl Printer<'_> {
     }
 
     fn timeline(&mut self) -> io::Result<()> {
-        let is_shared = |a: &Event, b: &Event| {
+        let is_shared = |a: &LogEvent, b: &LogEvent| {
             (a.kind, &a.text, a.span.count, b.span.count) == (EventKind::Started, &b.text, 1, 1)
                 && a.member != b.member
                 && self.clock.time(a.span.first) == self.clock.time(b.span.first)
@@ -178,7 +178,7 @@ impl Printer<'_> {
         let hidden = rows.len().saturating_sub(self.limit(MAX_EVENTS));
         self.omitted("  ", hidden, "earlier row")?;
         for row in &rows[hidden..] {
-            let Event { text, span, .. } = &row[0];
+            let LogEvent { text, span, .. } = &row[0];
             let mut members: Vec<_> = row.iter().map(|event| self.name(&event.member)).collect();
             members.sort_unstable();
             let mut text = format!("{} {text}", members.join(", "));
@@ -307,7 +307,7 @@ impl Printer<'_> {
     }
 
     fn input(&mut self) -> io::Result<()> {
-        let Report { lines, harmless, notes, .. } = self.report;
+        let ServerLogReport { lines, harmless, notes, .. } = self.report;
         let members = Vec::from_iter(self.report.authors());
         writeln!(self.out)?;
         match self.directory {

@@ -6,10 +6,10 @@ use std::path::{Path, PathBuf};
 use super::common::{self, SourceArgs};
 use super::next_restore::Task;
 use super::salvage::Written;
-use super::{Context, Error, Exit};
+use super::{Error, Exit, UtlContext};
 use crate::cmd::offline::explain_uncommitted;
 use crate::cmd::output::permission::describe_keys;
-use crate::cmd::output::{Format, OutputOptions, Show, json, stderr, table};
+use crate::cmd::output::{OutputFormat, OutputOptions, Show, json, stderr, table};
 use crate::cmd::parser;
 use crate::cmd::utl::cli::reader_timeout;
 use crate::cmd::{Progress, formats, password};
@@ -83,7 +83,7 @@ struct ResetRootArgs {
     source: SourceArgs,
 }
 
-pub(super) fn run(args: &AuthArgs, context: &mut Context) -> Result<Exit, Error> {
+pub(super) fn run(args: &AuthArgs, context: &mut UtlContext) -> Result<Exit, Error> {
     match &args.command {
         Command::Show(source) => show(source, context),
         Command::Export(source) => export(source, context),
@@ -91,14 +91,14 @@ pub(super) fn run(args: &AuthArgs, context: &mut Context) -> Result<Exit, Error>
     }
 }
 
-fn show(source: &SourceArgs, context: &mut Context) -> Result<Exit, Error> {
+fn show(source: &SourceArgs, context: &mut UtlContext) -> Result<Exit, Error> {
     let output = context.output()?;
     list(source, context, |listing, context| context.show(&output, &listing))
 }
 
-fn export(source: &SourceArgs, context: &mut Context) -> Result<Exit, Error> {
+fn export(source: &SourceArgs, context: &mut UtlContext) -> Result<Exit, Error> {
     let write = match context.output()?.format {
-        Format::Json | Format::Ndjson => Accounts::write_json,
+        OutputFormat::Json | OutputFormat::Ndjson => Accounts::write_json,
         _ => Accounts::write_seed,
     };
     list(source, context, |listing, context| Ok(write(&Accounts::from(listing), &mut context.out)?))
@@ -107,8 +107,8 @@ fn export(source: &SourceArgs, context: &mut Context) -> Result<Exit, Error> {
 /// Reads and prints the users and roles, and warns if they may be incomplete.
 fn list(
     source: &SourceArgs,
-    context: &mut Context,
-    print: impl FnOnce(AuthListing, &mut Context) -> Result<(), Error>,
+    context: &mut UtlContext,
+    print: impl FnOnce(AuthListing, &mut UtlContext) -> Result<(), Error>,
 ) -> Result<Exit, Error> {
     let input = source.open(context)?;
     let progress = Progress::start(context.mode, "reading");
@@ -123,7 +123,7 @@ fn list(
     Ok(Exit::Success)
 }
 
-fn reset_root(args: &ResetRootArgs, context: &mut Context) -> Result<Exit, Error> {
+fn reset_root(args: &ResetRootArgs, context: &mut UtlContext) -> Result<Exit, Error> {
     let out = common::required_out(args.out.as_deref())?;
     let output = context.output()?;
     if args.source.argument()? == Path::new("-") {

@@ -5,11 +5,11 @@ use std::io::{self, Write};
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
-use super::{Context, Error, Exit};
+use super::{Error, Exit, UtlContext};
 use crate::cmd::analysis::reject_age_name;
 use crate::cmd::input::Opened;
 use crate::cmd::output::{Color, escape_controls, fit};
-use crate::format::input::Subject;
+use crate::format::input::InputSubject;
 use crate::recovery;
 
 const LINE_WIDTH: usize = 100;
@@ -56,8 +56,8 @@ impl SourceArgs {
     }
 
     /// Opens the only argument, for its keys.
-    pub(super) fn open(&self, context: &Context) -> Result<Rc<Opened>, Error> {
-        self.check(context.reader.input(self.argument()?, self.wal_dir(), Subject::Keys))
+    pub(super) fn open(&self, context: &UtlContext) -> Result<Rc<Opened>, Error> {
+        self.check(context.reader.input(self.argument()?, self.wal_dir(), InputSubject::Keys))
     }
 
     /// Opens an argument of the doctor. With `has_settings`, those of this machine do not apply.
@@ -65,12 +65,12 @@ impl SourceArgs {
         &self,
         argument: &Path,
         has_settings: bool,
-        context: &Context,
+        context: &UtlContext,
     ) -> Result<Rc<Opened>, Error> {
         if has_settings && self.wal_dir.is_none() {
-            return self.check(context.reader.input_without_wal(argument, Subject::Member));
+            return self.check(context.reader.input_without_wal(argument, InputSubject::Member));
         }
-        self.check(context.reader.input(argument, self.wal_dir(), Subject::Member))
+        self.check(context.reader.input(argument, self.wal_dir(), InputSubject::Member))
     }
 
     fn check(&self, input: Result<Rc<Opened>, Error>) -> Result<Rc<Opened>, Error> {

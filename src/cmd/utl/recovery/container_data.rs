@@ -4,26 +4,26 @@ use std::fs::{self, File};
 use std::ops::ControlFlow;
 use std::path::{Path, PathBuf};
 
-use super::Context;
+use super::UtlContext;
 use crate::base::container::Workload;
 use crate::base::diagnostic::Diagnostic;
 use crate::cmd::Progress;
-use crate::deployment::Settings;
-use crate::doctor::node::{Node, diagnose_node};
-use crate::doctor::{Diagnosis, Start};
+use crate::deployment::MemberSettings;
+use crate::doctor::node::{NodeEvidence, diagnose_node};
+use crate::doctor::{Diagnosis, StartForecast};
 use crate::format::data_dir::layout;
-use crate::format::input::{self, Input};
+use crate::format::input::{self, UnpackedInput};
 
 /// A temporary copy of a data directory. Its name is `CONTAINER:DIRECTORY`.
 pub(super) struct DataCopy {
-    input: Input,
+    input: UnpackedInput,
 }
 
 impl DataCopy {
-    pub(super) fn diagnose(&self, node: &Node<'_>) -> Diagnosis {
+    pub(super) fn diagnose(&self, node: &NodeEvidence<'_>) -> Diagnosis {
         let data_dir = Some(self.input.path());
         let archive = Some(Path::new(self.input.name()));
-        let mut diagnosis = diagnose_node(&Node { data_dir, archive, ..*node });
+        let mut diagnosis = diagnose_node(&NodeEvidence { data_dir, archive, ..*node });
         if let Some(report) = &mut diagnosis.node {
             report.skipped.push(
                 "owners and free space: the data is a copy; these checks need a volume, and root \
@@ -32,7 +32,7 @@ impl DataCopy {
             );
         }
         let is_running = diagnosis.node.as_ref().is_some_and(|node| node.running);
-        if is_running && (diagnosis.damaged || diagnosis.start == Start::Fails) {
+        if is_running && (diagnosis.damaged || diagnosis.start == StartForecast::Fails) {
             diagnosis = diagnose_node(node);
             diagnosis.is_inconclusive = true;
             diagnosis.warnings.push(
@@ -51,7 +51,10 @@ impl DataCopy {
 }
 
 /// Returns `None` if the doctor needs no copy, or if the settings do not say what to copy.
-pub(super) fn copy(settings: &Settings, context: &Context) -> Result<Option<DataCopy>, String> {
+pub(super) fn copy(
+    settings: &MemberSettings,
+    context: &UtlContext,
+) -> Result<Option<DataCopy>, String> {
     let Some(Workload::Container(container)) = &settings.workload else { return Ok(None) };
     let Some(directory) = settings.own_data_dir() else { return Ok(None) };
     // An empty volume proves nothing, because some drivers mount it only while it is in use.

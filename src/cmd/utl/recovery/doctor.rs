@@ -6,20 +6,20 @@ use std::path::Path;
 use super::common::{self, SourceArgs, abridge, colored_section, paragraph, section};
 use super::doctor_node::NodeArgs;
 use super::node_report::{verdict_color, write_checks, write_heading, write_slow_requests};
-use super::{Context, Error, Exit};
+use super::{Error, Exit, UtlContext};
 use crate::base::release::{EtcdVersion, READABLE};
 use crate::cmd::ErrorKind;
 use crate::cmd::Progress;
 use crate::cmd::offline::{input_flags, salvage_hint};
 use crate::cmd::output::{
-    Color, Format, OutputOptions, Report, Show, escape_controls, humanize, table,
+    Color, OutputFormat, OutputOptions, Show, StructuredReport, escape_controls, humanize, table,
 };
 use crate::cmd::parser;
-use crate::deployment::{Settings, configured_wal, settings_of};
+use crate::deployment::{MemberSettings, configured_wal, settings_of};
 use crate::doctor::data::subject::adjacent_wal;
 use crate::doctor::data::{ClusterDiagnosis, compare_members, diagnose};
-use crate::doctor::repair::{Kind, Procedure};
-use crate::doctor::{Diagnosis, Start};
+use crate::doctor::repair::{Procedure, StepKind};
+use crate::doctor::{Diagnosis, StartForecast};
 use crate::format::data_dir::layout;
 use crate::inspect::verify::VerifyError;
 use crate::recovery;
@@ -43,7 +43,7 @@ pub(in crate::cmd::utl) struct DoctorArgs {
     source: SourceArgs,
 }
 
-pub(super) fn run(args: &DoctorArgs, context: &mut Context) -> Result<Exit, Error> {
+pub(super) fn run(args: &DoctorArgs, context: &mut UtlContext) -> Result<Exit, Error> {
     let version = args.etcd_version.as_deref().map(parse_version).transpose()?;
     let is_discovery = args.source.is_empty();
     if args.quorum_lost && args.source.is_empty() {
@@ -72,8 +72,8 @@ pub(super) fn run(args: &DoctorArgs, context: &mut Context) -> Result<Exit, Erro
     context.reader.name_inputs(causes.chain(&mut diagnosis.warnings));
     context.show(&output, &diagnosis)?;
     Ok(match (diagnosis.damaged || diagnosis.has_fault, diagnosis.start) {
-        (false, Start::Starts) if !diagnosis.is_inconclusive => Exit::Success,
-        (false, Start::Starts | Start::Unknown) => Exit::CannotTell,
+        (false, StartForecast::Starts) if !diagnosis.is_inconclusive => Exit::Success,
+        (false, StartForecast::Starts | StartForecast::Unknown) => Exit::CannotTell,
         _ => Exit::Error,
     })
 }
@@ -88,7 +88,7 @@ fn parse_version(text: &str) -> Result<EtcdVersion, Error> {
 fn diagnose_files(
     source: &SourceArgs,
     version: Option<EtcdVersion>,
-    context: &Context,
+    context: &UtlContext,
 ) -> Result<Diagnosis, Error> {
     // A truncated archive is a finding, as in `verify`.
     let argument = source.argument()?;
@@ -132,14 +132,15 @@ fn compare(
     args: &DoctorArgs,
     arguments: &[&Path],
     version: Option<EtcdVersion>,
-    context: &mut Context,
+    context: &mut UtlContext,
 ) -> Result<Exit, Error> {
     let output = output(context)?;
     let mut containers = args.node.cluster_settings()?;
     let has_settings = !containers.is_empty();
     let members = arguments.iter().map(|it| args.source.open_member(it, has_settings, context));
     let members = members.collect::<Result<Vec<_>, _>>()?;
-    let is_given = |settings: &Settings| members.iter().any(|it| settings.has_data_dir(it.path()));
+    let is_given =
+        |settings: &MemberSettings| members.iter().any(|it| settings.has_data_dir(it.path()));
     if !containers.is_empty() && !containers.iter().any(is_given) {
         return Err(Error::usage("no directory is on a volume of that container or its peers")
             .hint(
@@ -186,22 +187,26 @@ fn compare(
 }
 
 /// Accepts the formats of `ekctl doctor`.
-fn output(context: &Context) -> Result<OutputOptions, Error> {
+fn output(context: &UtlContext) -> Result<OutputOptions, Error> {
     let output = context.output()?;
-    Ok(if output.format == Format::Table { OutputOptions::of(Format::Simple) } else { output })
+    Ok(if output.format == OutputFormat::Table {
+        OutputOptions::of(OutputFormat::Simple)
+    } else {
+        output
+    })
 }
 
-impl Report for Diagnosis {}
+impl StructuredReport for Diagnosis {}
 
 impl Show for Diagnosis {
     fn simple(&self, _output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
         let outcome = match self.start {
-            Start::Starts if self.damaged => "would start, despite the damage",
-            Start::Starts if self.has_fault => "would start, but needs a repair",
-            Start::Starts => "would start",
-            Start::Unknown => "may or may not start",
-            Start::Hangs => "would not start: it would hang without serving clients",
-            Start::Fails => "would not start",
+            StartForecast::Starts if self.damaged => "would start, despite the damage",
+            StartForecast::Starts if self.has_fault => "would start, but needs a repair",
+            StartForecast::Starts => "would start",
+            StartForecast::Unknown => "may or may not start",
+            StartForecast::Hangs => "would not start: it would hang without serving clients",
+            StartForecast::Fails => "would not start",
         };
         match &self.node {
             Some(node) => write_heading(out, self, node, outcome)?,
@@ -255,7 +260,7 @@ fn write_file_heading(out: &mut dyn Write, diagnosis: &Diagnosis, outcome: &str)
     Ok(())
 }
 
-impl Report for ClusterDiagnosis {}
+impl StructuredReport for ClusterDiagnosis {}
 
 impl Show for ClusterDiagnosis {
     fn simple(&self, _output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
@@ -311,7 +316,7 @@ fn write_steps(out: &mut dyn Write, options: &[Procedure]) -> io::Result<()> {
 fn write_procedure(out: &mut dyn Write, procedure: &Procedure) -> io::Result<()> {
     let mut number = 0;
     for part in procedure.steps() {
-        if matches!(part.kind, Kind::Note | Kind::Option) {
+        if matches!(part.kind, StepKind::Note | StepKind::Option) {
             paragraph(out, if number == 0 { "  " } else { "     " }, &part.description)?;
             continue;
         }

@@ -3,7 +3,7 @@
 use std::path::{Path, PathBuf};
 
 use super::common::SourceArgs;
-use super::{Context, Error, Exit, container_data};
+use super::{Error, Exit, UtlContext, container_data};
 use crate::base::causes::CauseId;
 use crate::base::container::Workload;
 use crate::base::release::EtcdVersion;
@@ -11,10 +11,12 @@ use crate::cmd::Progress;
 use crate::cmd::ctl::ask_member;
 use crate::cmd::node_logs::{self, NoLog};
 use crate::cmd::workload::WorkloadArgs;
-use crate::deployment::server_log::{self, LogReader, Options, Report, Time};
-use crate::deployment::{self, Access, Installer, Root, Settings, add_logged_settings};
+use crate::deployment::server_log::{self, LogReader, LogTimeRange, ServerLogReport, Time};
+use crate::deployment::{
+    self, Installer, MemberAccess, MemberSettings, NodeRoot, add_logged_settings,
+};
 use crate::doctor::Diagnosis;
-use crate::doctor::node::{Node, diagnose_node};
+use crate::doctor::node::{NodeEvidence, diagnose_node};
 
 #[derive(Debug, clap::Args)]
 pub(super) struct NodeArgs {
@@ -46,7 +48,7 @@ impl NodeArgs {
     }
 
     /// Returns the settings of `--container` and its peers, for a comparison of members.
-    pub(super) fn cluster_settings(&self) -> Result<Vec<Settings>, Error> {
+    pub(super) fn cluster_settings(&self) -> Result<Vec<MemberSettings>, Error> {
         let has_files = self.config.is_some() || self.root.is_some() || !self.log.is_empty();
         match self.workload.find(Exit::CannotTell)? {
             None if !has_files => Ok(Vec::new()),
@@ -68,7 +70,7 @@ impl NodeArgs {
         &self,
         source: &SourceArgs,
         version: Option<EtcdVersion>,
-        context: &Context,
+        context: &UtlContext,
     ) -> Result<Diagnosis, Error> {
         if let Some(root) = self.root.as_ref().filter(|root| !root.is_dir()) {
             return Err(Error::usage(format!("--root {} is not a directory", root.display())));
@@ -79,7 +81,7 @@ impl NodeArgs {
             ));
         }
         let workload = self.workload.find(Exit::CannotTell)?;
-        let root = self.root.as_deref().map(Root::at).unwrap_or_default();
+        let root = self.root.as_deref().map(NodeRoot::at).unwrap_or_default();
         let has_settings = workload.is_some() || self.config.is_some() || self.root.is_some();
         let input = if source.is_empty() {
             None
@@ -95,7 +97,7 @@ impl NodeArgs {
             (Some(workload), _) => deployment::load_workload(workload)?,
             (_, Some(file)) => deployment::load(file, &root)?,
             _ if is_discovery => discover_settings(&root, given_log.as_ref(), source.is_empty())?,
-            _ => Settings::unavailable(&root, "pass --config FILE"),
+            _ => MemberSettings::unavailable(&root, "pass --config FILE"),
         };
         let log = match given_log {
             Some(log) => log,
@@ -125,9 +127,9 @@ impl NodeArgs {
         settings.skipped.extend(copy.as_ref().err().map(|it| format!("a copy of the data: {it}")));
         let _progress = Progress::start(context.mode, "diagnosing");
         let asks = !self.offline && (workload.is_some() || source.is_empty() && !self.is_given());
-        let access = if asks { Access::of(&settings) } else { None };
+        let access = if asks { MemberAccess::of(&settings) } else { None };
         let answer = access.map(|access| ask_member(&settings, &access));
-        let node = Node {
+        let node = NodeEvidence {
             answer: answer.as_ref(),
             lists_all_checks: self.all,
             starter_errors: match &log {
@@ -161,9 +163,9 @@ impl NodeArgs {
 
     fn read_given_log(
         &self,
-        root: &Root,
+        root: &NodeRoot,
         now: Time,
-    ) -> Result<Option<Result<Report, NoLog>>, Error> {
+    ) -> Result<Option<Result<ServerLogReport, NoLog>>, Error> {
         if self.log.is_empty() {
             return Ok(None);
         }
@@ -179,12 +181,13 @@ impl NodeArgs {
 /// Finds the settings of the installed etcd. If that fails, a log from `--log` can stand in for them.
 /// With `follows_log`, they are also left out if that log is from another etcd.
 fn discover_settings(
-    root: &Root,
-    log: Option<&Result<Report, NoLog>>,
+    root: &NodeRoot,
+    log: Option<&Result<ServerLogReport, NoLog>>,
     follows_log: bool,
-) -> Result<Settings, Error> {
-    let unavailable =
-        |reason: &str| Ok(Settings::unavailable(root, &format!("{reason}; pass --config FILE")));
+) -> Result<MemberSettings, Error> {
+    let unavailable = |reason: &str| {
+        Ok(MemberSettings::unavailable(root, &format!("{reason}; pass --config FILE")))
+    };
     match (deployment::discover(root), log) {
         (Ok(settings), Some(Ok(log)))
             if follows_log && deployment::is_of_another_etcd(&settings, log) =>
@@ -200,21 +203,25 @@ fn discover_settings(
     }
 }
 
-fn describe_mismatch(settings: &Settings, log: &Report) -> String {
+fn describe_mismatch(settings: &MemberSettings, log: &ServerLogReport) -> String {
     let name = &log.members[0].name;
     let place = settings.place();
     format!("the log is from {name}, and {place} has another name and data directory")
 }
 
-fn discover_log(settings: &Settings, now: Time) -> Result<Report, NoLog> {
+fn discover_log(settings: &MemberSettings, now: Time) -> Result<ServerLogReport, NoLog> {
     node_logs::read_log(settings, now).map_err(|it| {
         let advice = if it.is_denied { "run the command with sudo" } else { "pass --log FILE" };
         NoLog { reason: format!("{}; {advice}", it.reason), ..it }
     })
 }
 
-fn read_logs(files: &[PathBuf], root: &Root, now: Time) -> Result<Report, server_log::Error> {
-    let mut reader = LogReader::new(Options::new(now));
+fn read_logs(
+    files: &[PathBuf],
+    root: &NodeRoot,
+    now: Time,
+) -> Result<ServerLogReport, server_log::Error> {
+    let mut reader = LogReader::new(LogTimeRange::new(now));
     let files: Vec<_> = files.iter().map(|file| root.confine(file)).collect();
     reader.read_paths(&files, &|_, _| {})?;
     reader.finish()

@@ -9,7 +9,7 @@ mod next_restore;
 mod node_report;
 mod salvage;
 
-use super::{Context, Exit};
+use super::{Exit, UtlContext};
 use crate::cmd::parser;
 use crate::cmd::utl::cli::reader_timeout;
 use crate::cmd::{Error, formats};
@@ -72,7 +72,7 @@ impl Command {
     }
 }
 
-pub(super) fn run(command: &Command, context: &mut Context) -> Result<Exit, Error> {
+pub(super) fn run(command: &Command, context: &mut UtlContext) -> Result<Exit, Error> {
     match command {
         Command::Doctor(args) => doctor::run(args, context),
         Command::Salvage(args) => salvage::run(args, context),

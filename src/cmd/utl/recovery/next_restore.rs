@@ -2,13 +2,13 @@
 
 use std::path::{Path, PathBuf};
 
-use crate::doctor::repair::{Identity, Procedure, Rancher, RestoreCommand};
+use crate::doctor::repair::{MemberIdentity, Procedure, Rancher, RestoreCommand};
 use crate::format::data_dir::{DataDir, layout};
 use crate::inspect::restored::{only_member, stored_members};
 use crate::inspect::{self, MembersReport};
 use crate::maintain::unused_path;
-use crate::recovery::preflight::{Content, REVISION_BUMP};
-use crate::recovery::{Input, SalvageReport};
+use crate::recovery::preflight::{DataContent, REVISION_BUMP};
+use crate::recovery::{RecoveryInput, SalvageReport};
 
 /// Why the user has made the snapshot.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -23,7 +23,7 @@ pub(super) enum Task {
 /// `is_copy` says that the input was unpacked, so its files are not those of the member.
 pub(super) fn steps(
     task: Task,
-    input: Input<'_>,
+    input: RecoveryInput<'_>,
     is_copy: bool,
     snapshot: &Path,
     report: &SalvageReport,
@@ -47,7 +47,7 @@ pub(super) fn steps(
 
 fn restore_steps(
     task: Task,
-    input: Input<'_>,
+    input: RecoveryInput<'_>,
     is_copy: bool,
     snapshot: &Path,
     needs_bump: bool,
@@ -70,11 +70,12 @@ fn restore_steps(
         };
         return Procedure::note(first).then(RestoreCommand::for_every_member(snapshot));
     }
-    let own = members.values().next().map(Identity::stored).filter(Identity::is_known);
+    let own = members.values().next().map(MemberIdentity::stored).filter(MemberIdentity::is_known);
     let command = RestoreCommand {
         program: "ekutl",
         snapshot,
-        content: inspect::with_database(snapshot, input.opening, Content::of).unwrap_or_default(),
+        content: inspect::with_database(snapshot, input.opening, DataContent::of)
+            .unwrap_or_default(),
         member: own.as_ref(),
         token: None,
         bump: if needs_bump { REVISION_BUMP } else { 0 },
@@ -100,7 +101,7 @@ fn restore_steps(
 }
 
 /// The snapshot has the members of the database, even if that cannot be opened.
-fn read_members(input: Input<'_>, snapshot: &Path) -> Option<MembersReport> {
+fn read_members(input: RecoveryInput<'_>, snapshot: &Path) -> Option<MembersReport> {
     let of_directory = if input.path.is_dir() {
         inspect::members(input.path, input.wal_dir, input.opening).ok()
     } else {

@@ -7,8 +7,8 @@ use crate::base::calendar::utc_minute;
 use crate::base::text::count;
 use crate::cmd::output::{Color, escape_controls};
 use crate::deployment::server_log::SlowMethod;
-use crate::doctor::node::{ClusterSummary, NodeReport, Request};
-use crate::doctor::{Diagnosis, Finding, Severity, Start};
+use crate::doctor::node::{ClusterSummary, NodeReport, RequestOutcome};
+use crate::doctor::{Diagnosis, DoctorFinding, DoctorSeverity, StartForecast};
 
 /// `outcome` is the prediction for a start. On a terminal, the verdict comes first.
 pub(super) fn write_heading(
@@ -39,13 +39,13 @@ pub(super) fn write_heading(
 
 /// A verdict is green only if nothing is in doubt.
 pub(super) fn verdict_color(diagnosis: &Diagnosis) -> Color {
-    let is_unchecked = |node: &NodeReport| node.running && node.request != Request::Answered;
+    let is_unchecked = |node: &NodeReport| node.running && node.request != RequestOutcome::Answered;
     if diagnosis.damaged
         || diagnosis.has_fault
-        || matches!(diagnosis.start, Start::Hangs | Start::Fails)
+        || matches!(diagnosis.start, StartForecast::Hangs | StartForecast::Fails)
     {
         Color::Failure
-    } else if matches!(diagnosis.start, Start::Unknown)
+    } else if matches!(diagnosis.start, StartForecast::Unknown)
         || diagnosis.is_inconclusive
         || !diagnosis.warnings.is_empty()
         || diagnosis.node.iter().any(|node| {
@@ -64,20 +64,28 @@ pub(super) fn verdict_color(diagnosis: &Diagnosis) -> Color {
 fn verdict(diagnosis: &Diagnosis, node: &NodeReport, outcome: &str) -> String {
     let usual = match (node.running, diagnosis.start) {
         (true, _) if node.lacks_quorum => match node.request {
-            Request::Answered | Request::Unanswered => "is running, but is not part of a quorum",
+            RequestOutcome::Answered | RequestOutcome::Unanswered => {
+                "is running, but is not part of a quorum"
+            }
             _ => "is running, but had no quorum at the end of its log",
         },
-        (true, _) if node.request == Request::Unanswered => "is running, but does not answer",
-        (true, Start::Hangs | Start::Fails) => "is running, but may not serve after a restart",
+        (true, _) if node.request == RequestOutcome::Unanswered => {
+            "is running, but does not answer"
+        }
+        (true, StartForecast::Hangs | StartForecast::Fails) => {
+            "is running, but may not serve after a restart"
+        }
         (true, _) if diagnosis.has_fault || diagnosis.damaged => "is running, but needs a repair",
         (true, _) if node.is_restarting => "is running, but was restarted repeatedly",
         (true, _) => match node.request {
-            Request::Answered if diagnosis.warnings.is_empty() => "is running. It answers requests",
-            Request::Answered => "is running. It answers requests, but there are warnings",
-            Request::NotTried => "is running. No request was tried",
+            RequestOutcome::Answered if diagnosis.warnings.is_empty() => {
+                "is running. It answers requests"
+            }
+            RequestOutcome::Answered => "is running. It answers requests, but there are warnings",
+            RequestOutcome::NotTried => "is running. No request was tried",
             _ => "is running. The doctor could not check whether it serves",
         },
-        (false, Start::Starts) if diagnosis.has_fault => "would start, but needs a repair",
+        (false, StartForecast::Starts) if diagnosis.has_fault => "would start, but needs a repair",
         (false, _) => outcome,
     };
     let state = node.condition.unwrap_or(usual);
@@ -125,13 +133,15 @@ pub(super) fn write_checks(
 ) -> io::Result<()> {
     let with = |status| node.checks.iter().filter(move |check| check.severity == status);
     if node.lists_all_checks {
-        for (heading, status) in [("Passed", Severity::Ok), ("Skipped", Severity::Skipped)] {
-            let lines: Vec<_> = with(status).map(Finding::labelled).collect();
+        for (heading, status) in
+            [("Passed", DoctorSeverity::Ok), ("Skipped", DoctorSeverity::Skipped)]
+        {
+            let lines: Vec<_> = with(status).map(DoctorFinding::labelled).collect();
             section(out, heading, &lines)?;
         }
     } else if !node.checks.is_empty() {
         let [passed, skipped] =
-            [Severity::Ok, Severity::Skipped].map(|status| with(status).count());
+            [DoctorSeverity::Ok, DoctorSeverity::Skipped].map(|status| with(status).count());
         writeln!(out, "\nCluster checks: {passed} passed, {skipped} skipped. --all lists them.")?;
     }
     if diagnosis.steps.first().is_some_and(|step| step.is_complete) {
@@ -139,8 +149,10 @@ pub(super) fn write_checks(
     }
     let has_advice = node.checks.iter().any(|check| check.cause.is_some());
     let text = match node.request {
-        Request::NotTried => "No request was tried. This command checks whether etcd answers.",
-        Request::NoAccess if node.running => {
+        RequestOutcome::NotTried => {
+            "No request was tried. This command checks whether etcd answers."
+        }
+        RequestOutcome::NoAccess if node.running => {
             "This command checks the cluster, if you add what it needs to connect."
         }
         _ if has_advice => "This command prints the advice of the cluster checks.",

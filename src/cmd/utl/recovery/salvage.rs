@@ -6,18 +6,18 @@ use std::rc::Rc;
 
 use super::common::{self, SourceArgs, abridge, paragraph, section};
 use super::next_restore::{self, Task};
-use super::{Context, Error, Exit};
+use super::{Error, Exit, UtlContext};
 use crate::base::text;
 use crate::base::text::shell::quote_path;
 use crate::cmd::Progress;
 use crate::cmd::input::Opened;
 use crate::cmd::offline::input_flags;
-use crate::cmd::output::{OutputOptions, Report, Show, escape_controls};
+use crate::cmd::output::{OutputOptions, Show, StructuredReport, escape_controls};
 use crate::cmd::parser;
 use crate::doctor::repair::Procedure;
-use crate::format::input::Subject;
+use crate::format::input::InputSubject;
 use crate::recovery::{
-    KeyList, ListedKey, MAX_BASES, Revisions, SalvageBase, SalvageOptions, SalvageReport,
+    ListedKey, MAX_BASES, ReportedKeys, RevisionRange, SalvageBase, SalvageOptions, SalvageReport,
     UncommittedWrite, salvage,
 };
 use crate::store::{End, KeyRange};
@@ -51,7 +51,7 @@ pub(in crate::cmd::utl) struct SalvageArgs {
     source: SourceArgs,
 }
 
-pub(super) fn run(args: &SalvageArgs, context: &mut Context) -> Result<Exit, Error> {
+pub(super) fn run(args: &SalvageArgs, context: &mut UtlContext) -> Result<Exit, Error> {
     let out = common::required_out(args.out.as_deref())?;
     let to_revision = args.to_rev.as_deref().map(parse_revision).transpose()?;
     let etcd_version = match &args.etcd_version {
@@ -120,13 +120,13 @@ fn parse_revision(text: &str) -> Result<i64, Error> {
 /// A continuous backup also supplies its chain's snapshot, because only that has an exact raft index.
 fn open_bases<'a>(
     arguments: &'a [PathBuf],
-    context: &Context,
+    context: &UtlContext,
 ) -> Result<Vec<(Rc<Opened>, &'a PathBuf)>, Error> {
     let reader = &context.reader;
     let mut bases = Vec::new();
     let mut room = MAX_BASES.saturating_sub(arguments.len());
     for argument in arguments {
-        let base = reader.input(argument, None, Subject::Keys);
+        let base = reader.input(argument, None, InputSubject::Keys);
         let base = base.map_err(|error| error.with_exit(Exit::CannotTell))?;
         match if room > 0 { reader.chain_snapshot(&base) } else { Ok(None) } {
             Ok(Some(snapshot)) => {
@@ -142,7 +142,7 @@ fn open_bases<'a>(
 }
 
 /// Returns the command that reads a revision from a base alone.
-fn base_command(base: &Path, revision: i64, out: &Path, context: &Context) -> String {
+fn base_command(base: &Path, revision: i64, out: &Path, context: &UtlContext) -> String {
     let out = out.with_extension("base.db");
     let base = quote_path(base);
     let out = quote_path(&out);
@@ -164,7 +164,7 @@ pub(super) struct Written {
 }
 
 impl Written {
-    pub(super) fn new(out: &Path, mut report: SalvageReport, context: &Context) -> Self {
+    pub(super) fn new(out: &Path, mut report: SalvageReport, context: &UtlContext) -> Self {
         context.reader.name_inputs(report.problems.iter_mut().chain(&mut report.notes));
         Self {
             out: out.display().to_string(),
@@ -176,7 +176,7 @@ impl Written {
     }
 
     /// Adds the steps that restore the snapshot, which was made from `input`.
-    pub(super) fn add_restore(&mut self, task: Task, input: &Opened, context: &Context) {
+    pub(super) fn add_restore(&mut self, task: Task, input: &Opened, context: &UtlContext) {
         let files = input.files(&context.reader.opening);
         let snapshot = Path::new(&self.out);
         self.restore =
@@ -252,7 +252,7 @@ impl Written {
     }
 }
 
-impl Report for Written {
+impl StructuredReport for Written {
     const BYTES: &[&str] = &["key", "range_end"];
 }
 
@@ -322,8 +322,8 @@ impl Show for Written {
     }
 }
 
-fn ranges(ranges: &[Revisions]) -> Vec<String> {
-    let texts = ranges.iter().map(|Revisions { from, to }| match to {
+fn ranges(ranges: &[RevisionRange]) -> Vec<String> {
+    let texts = ranges.iter().map(|RevisionRange { from, to }| match to {
         Some(to) if to == from => from.to_string(),
         Some(to) => format!("{from} to {to}"),
         None if *from <= 1 => "all".to_owned(),
@@ -333,7 +333,7 @@ fn ranges(ranges: &[Revisions]) -> Vec<String> {
 }
 
 /// Lists either the keys that were probably deleted, or the others.
-fn names(list: &KeyList, deleted: bool) -> Vec<String> {
+fn names(list: &ReportedKeys, deleted: bool) -> Vec<String> {
     let keys = list.keys.iter().filter(|listed| listed.is_probably_deleted == deleted);
     let texts = keys.map(|ListedKey { key, revision, .. }| match revision {
         0 => key.escape_ascii().to_string(),

@@ -1,6 +1,6 @@
 //! Warns about an alarm that the restored cluster inherits from its backup.
 
-use super::Context;
+use super::UtlContext;
 use crate::base::diagnostic::Diagnostic;
 use crate::inspect::restored::active_alarms;
 use crate::pb::etcdserverpb::AlarmType;
@@ -8,7 +8,7 @@ use crate::recovery::preflight::CheckedSource;
 
 /// The alarms stay, because a host that restores the same file with etcdutl keeps them too. It
 /// would skip writes that the other members apply.
-pub(super) fn warn(source: &CheckedSource, context: &Context) {
+pub(super) fn warn(source: &CheckedSource, context: &UtlContext) {
     let CheckedSource::Opened(source) = source else { return };
     let alarms = match source.with_database(&context.reader.opening, active_alarms) {
         Ok(alarms) => alarms,

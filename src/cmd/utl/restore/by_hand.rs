@@ -6,11 +6,11 @@ use std::os::unix::fs::MetadataExt as _;
 use std::path::{Path, PathBuf};
 
 use super::command_line::{self, MEMBER_FLAGS};
-use super::job::Job;
+use super::job::RestoreJob;
 use crate::base::text::shell::{quote, quote_path};
 use crate::format::data_dir::layout;
-use crate::maintain::{OnDisk, Owner, unused_old_name, unused_path};
-use crate::recovery::preflight::{Decision, MemberPaths, OldMember};
+use crate::maintain::{FileOwner, OnDisk, unused_old_name, unused_path};
+use crate::recovery::preflight::{MemberPaths, OldMember, RestoreDecision};
 
 /// The flags that the restore to a new directory replaces, apart from the member's own.
 const REPLACED: [&str; 9] = [
@@ -27,10 +27,10 @@ const REPLACED: [&str; 9] = [
 
 /// `owner` is etcd's user, if its configuration names one.
 pub(super) fn hint(
-    job: &Job<'_>,
-    decision: &Decision,
+    job: &RestoreJob<'_>,
+    decision: &RestoreDecision,
     paths: &MemberPaths<'_>,
-    owner: Option<Owner>,
+    owner: Option<FileOwner>,
 ) -> String {
     let data_dir = paths.data_dir;
     let wal_dir = paths.separate_wal();
@@ -42,7 +42,8 @@ pub(super) fn hint(
     let old_wal = old.wal.unwrap_or_else(|| old.path.join(layout::WAL_NAME));
 
     // The restore gives its files to the owner of `new`.
-    let owner = owner.or_else(|| Owner::of_target(&member)).or_else(|| Owner::of_target(data_dir));
+    let owner =
+        owner.or_else(|| FileOwner::of_target(&member)).or_else(|| FileOwner::of_target(data_dir));
     let mut create = "install -d -m 700".to_owned();
     if let Some(owner) = owner {
         create += &format!(" -o {}", owner.user());
@@ -90,8 +91,8 @@ pub(super) fn hint(
     )
 }
 
-fn restore_to(data_dir: &Path, job: &Job<'_>, decision: &Decision) -> String {
-    let Job { args, context, request, reading, .. } = job;
+fn restore_to(data_dir: &Path, job: &RestoreJob<'_>, decision: &RestoreDecision) -> String {
+    let RestoreJob { args, context, request, reading, .. } = job;
     let mut words = vec![
         command_line::without(&[&REPLACED[..], &MEMBER_FLAGS[..]].concat(), args, context),
         format!("--data-dir {}", quote_path(data_dir)),

@@ -2,22 +2,22 @@
 
 use std::path::Path;
 
-use super::{Context, RestoreArgs, is_given};
+use super::{RestoreArgs, UtlContext, is_given};
 use crate::base::excerpt::Url;
 use crate::base::text::shell::{quote, quote_path};
 use crate::doctor::repair::bump_flags;
 use crate::maintain::InitialCluster;
-use crate::recovery::preflight::Decision;
+use crate::recovery::preflight::RestoreDecision;
 
 /// The flags that differ between the hosts of a cluster.
 pub(super) const MEMBER_FLAGS: [&str; 2] = ["name", "initial-advertise-peer-urls"];
 
-pub(super) fn names_a_member(context: &Context) -> bool {
+pub(super) fn names_a_member(context: &UtlContext) -> bool {
     MEMBER_FLAGS.iter().any(|flag| is_given(flag, context))
 }
 
 /// Returns the user's command without the flags `omitted`, and without those of a dry run.
-pub(super) fn without(omitted: &[&str], args: &RestoreArgs, context: &Context) -> String {
+pub(super) fn without(omitted: &[&str], args: &RestoreArgs, context: &UtlContext) -> String {
     let mut words = vec!["ekutl snapshot restore".to_owned()];
     words.extend(args.args.iter().map(|it| quote_path(Path::new(it))));
     for given in &context.given {
@@ -32,9 +32,9 @@ pub(super) fn without(omitted: &[&str], args: &RestoreArgs, context: &Context) -
 /// Returns the user's command with the members, the token and the bump spelled out.
 pub(super) fn complete(
     cluster: &InitialCluster,
-    decision: &Decision,
+    decision: &RestoreDecision,
     args: &RestoreArgs,
-    context: &Context,
+    context: &UtlContext,
 ) -> String {
     let mut omitted = vec!["initial-cluster", "initial-cluster-token"];
     if decision.bump > 0 {
@@ -48,7 +48,7 @@ pub(super) fn complete(
 }
 
 /// Returns the token and any bump. An old etcdutl has no `--bump-revision`, so 0 is left out.
-pub(super) fn flags(decision: &Decision) -> String {
+pub(super) fn flags(decision: &RestoreDecision) -> String {
     let token = format!("--initial-cluster-token {}", quote(&decision.token));
     match decision.bump {
         0 => token,

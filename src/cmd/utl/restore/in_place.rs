@@ -3,17 +3,17 @@
 use std::path::{Path, PathBuf};
 use std::time::SystemTime;
 
-use super::job::Job;
-use super::member::Member;
+use super::job::RestoreJob;
+use super::member::TargetMember;
 use super::owner::NewFiles;
 use super::report::{self, RestoreReport};
 use super::{
-    Context, RestoreArgs, by_hand, command_line, is_given, parse_cluster, remedy, target, undo,
+    RestoreArgs, UtlContext, by_hand, command_line, is_given, parse_cluster, remedy, target, undo,
 };
 use crate::base::diagnostic::Diagnostic;
 use crate::base::text::shell::{quote, quote_path};
 use crate::cmd::{Error, Exit, Progress};
-use crate::doctor::repair::Identity;
+use crate::doctor::repair::MemberIdentity;
 use crate::format::data_dir::layout;
 use crate::inspect::restored::{only_member, stored_members};
 use crate::inspect::{MemberFacts, MembersReport, Opening};
@@ -22,8 +22,8 @@ use crate::maintain::{
     unused_path,
 };
 use crate::recovery::preflight::{
-    Content, Decision, Harm, InPlaceTarget, MemberPaths, OldCluster, OldMember, Request,
-    TargetError, new_token,
+    DataContent, InPlaceTarget, MemberPaths, OldCluster, OldMember, RestoreDecision, RestoreHarm,
+    RestoreRequest, TargetError, new_token,
 };
 
 /// One restore in place, before its source is open.
@@ -32,7 +32,7 @@ struct InPlace<'a> {
     input: &'a Path,
     /// The separate WAL directory of the input.
     source_wal: Option<PathBuf>,
-    member: &'a Member,
+    member: &'a TargetMember,
     paths: MemberPaths<'a>,
     /// A dry run has none, so it cannot write.
     target: Option<InPlaceTarget<'a>>,
@@ -41,15 +41,15 @@ struct InPlace<'a> {
     /// The members of the data that etcd would start with.
     stored: Option<MembersReport>,
     used: Option<OldMember>,
-    context: &'a Context,
+    context: &'a UtlContext,
 }
 
 pub(super) fn run(
     args: &RestoreArgs,
     input: &Path,
-    context: &Context,
+    context: &UtlContext,
 ) -> Result<RestoreReport, Error> {
-    let member = &Member::of(args, context)?;
+    let member = &TargetMember::of(args, context)?;
     let paths = MemberPaths::check(member.directories()).map_err(target::explain)?;
     let mut target = None;
     if !args.dry_run {
@@ -132,12 +132,23 @@ impl InPlace<'_> {
         Ok(report)
     }
 
-    fn open<'j>(&'j self, cluster: &'j InitialCluster, name: &'j str) -> Result<Job<'j>, Error> {
-        Job::open(self.input, self.source_wal.as_deref(), cluster, name, self.args, self.context)
+    fn open<'j>(
+        &'j self,
+        cluster: &'j InitialCluster,
+        name: &'j str,
+    ) -> Result<RestoreJob<'j>, Error> {
+        RestoreJob::open(
+            self.input,
+            self.source_wal.as_deref(),
+            cluster,
+            name,
+            self.args,
+            self.context,
+        )
     }
 
     /// Replaces the data. A dry run only computes the result.
-    fn restore(&self, job: &Job<'_>, decision: &Decision) -> Result<Restored, Error> {
+    fn restore(&self, job: &RestoreJob<'_>, decision: &RestoreDecision) -> Result<Restored, Error> {
         let owner = self.member.owner();
         let explain = |error: TargetError| match error {
             TargetError::Link { .. } | TargetError::InPlace(InPlaceError::NoExchange(_)) => {
@@ -149,7 +160,7 @@ impl InPlace<'_> {
             self.paths.expect_no_link().map_err(explain)?;
             return Ok(job.request.predict(decision)?);
         };
-        let Request { cluster, name, .. } = job.request;
+        let RestoreRequest { cluster, name, .. } = job.request;
         let plan = super::plan(self.args, self.input, cluster, name, self.paths.data_dir, None);
         let progress = Progress::start(self.context.mode, "restoring");
         let outcome = job.source.checked.restore_in_place(target, &plan, decision, owner);
@@ -221,19 +232,21 @@ impl InPlace<'_> {
         }
         let Some(used) = &self.used else { return error };
         // The revision of the source is unknown, so this assumes the lowest.
-        let request = Request {
+        let request = RestoreRequest {
             cluster,
             name,
             token: &args.initial_cluster_token,
             bump: is_given("bump-revision", context).then_some(args.bump_revision),
-            content: Content::default(),
+            content: DataContent::default(),
             sha256: None,
             now: SystemTime::now(),
         };
         let old = used.cluster(&request, &self.opening);
         let harms = request.harms(&old).unwrap_or_default();
-        let describe = |harm: &Harm| match harm {
-            Harm::RevisionFalls { old, .. } => format!("\nthe revision may fall below {old}"),
+        let describe = |harm: &RestoreHarm| match harm {
+            RestoreHarm::RevisionFalls { old, .. } => {
+                format!("\nthe revision may fall below {old}")
+            }
             harm => format!("\n{harm}"),
         };
         let Ok(remedy) = request.remedy(&old) else { return error };
@@ -243,15 +256,17 @@ impl InPlace<'_> {
     }
 
     /// Refuses a restore that would do harm, unless the user has passed `--force`.
-    fn check(&self, job: &mut Job<'_>, old: &OldCluster) -> Result<(), Error> {
+    fn check(&self, job: &mut RestoreJob<'_>, old: &OldCluster) -> Result<(), Error> {
         let Self { args, context, .. } = self;
         let request = job.request;
         let harms = request.harms(old)?;
         if !harms.is_empty() && !args.force {
             let remedy = job.remedy(old)?;
-            return Err(Error::new(Vec::from_iter(harms.iter().map(Harm::to_string)).join("\n"))
-                .hints(remedy::hints(&harms, &request, &remedy, old, args, context))
-                .hint("to restore anyway, add --force"));
+            return Err(Error::new(
+                Vec::from_iter(harms.iter().map(RestoreHarm::to_string)).join("\n"),
+            )
+            .hints(remedy::hints(&harms, &request, &remedy, old, args, context))
+            .hint("to restore anyway, add --force"));
         }
         harms.iter().for_each(|harm| context.warn(harm));
         if old.revision.is_none() && request.bump.is_some_and(|bump| bump > 0) {
@@ -305,7 +320,7 @@ impl InPlace<'_> {
     fn stored_voters(&self) -> String {
         let members = self.stored.as_ref().map(stored_members).unwrap_or_default();
         // A restore would make a learner a voter.
-        let voters = members.values().map(Identity::stored).filter(|it| !it.is_learner);
+        let voters = members.values().map(MemberIdentity::stored).filter(|it| !it.is_learner);
         Vec::from_iter(voters.map(|it| it.cluster_entries())).join(",")
     }
 
@@ -313,7 +328,7 @@ impl InPlace<'_> {
     fn ask_for_flags(&self, knows_member: bool) -> Result<Error, Error> {
         let Self { args, member, context, .. } = self;
         let members = self.stored.as_ref().map(stored_members).unwrap_or_default();
-        let own = Identity::stored(&self.stored_self().unwrap_or_default());
+        let own = MemberIdentity::stored(&self.stored_self().unwrap_or_default());
         let is_alone = self.stored.as_ref().and_then(only_member).is_some();
         let lacks_only_list = member.is_configured && knows_member;
         let reason = if members.len() > 1 {
@@ -362,7 +377,12 @@ impl InPlace<'_> {
             .hint("every member needs the same restore, with its own name and peer URLs"))
     }
 
-    fn advise_on_other_hosts(&self, request: &Request<'_>, old: Option<&OldCluster>, id: u64) {
+    fn advise_on_other_hosts(
+        &self,
+        request: &RestoreRequest<'_>,
+        old: Option<&OldCluster>,
+        id: u64,
+    ) {
         let context = self.context;
         let stored_peers = self.stored.as_ref().filter(|it| stored_members(it).len() > 1);
         let stored_id = stored_peers.and_then(|stored| Some(stored.writer?.cluster_id));

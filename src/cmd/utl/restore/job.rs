@@ -4,21 +4,23 @@ use std::path::Path;
 use std::time::SystemTime;
 
 use super::source::{self, Reading};
-use super::{Context, Mode, RestoreArgs, is_given};
+use super::{Mode, RestoreArgs, UtlContext, is_given};
 use crate::base::text::shell::quote;
 use crate::cmd::Error;
 use crate::maintain::InitialCluster;
-use crate::recovery::preflight::{Decision, OldCluster, Request, WrongToken, has_data_suffix};
+use crate::recovery::preflight::{
+    OldCluster, RestoreDecision, RestoreRequest, WrongToken, has_data_suffix,
+};
 
-pub(super) struct Job<'a> {
+pub(super) struct RestoreJob<'a> {
     pub(super) args: &'a RestoreArgs,
-    pub(super) context: &'a Context,
+    pub(super) context: &'a UtlContext,
     pub(super) reading: Reading<'a>,
     pub(super) source: source::Opened,
-    pub(super) request: Request<'a>,
+    pub(super) request: RestoreRequest<'a>,
 }
 
-impl<'a> Job<'a> {
+impl<'a> RestoreJob<'a> {
     /// Opens `input`, whose separate WAL directory is `wal_dir`, for the member `name`.
     pub(super) fn open(
         input: &'a Path,
@@ -26,7 +28,7 @@ impl<'a> Job<'a> {
         cluster: &'a InitialCluster,
         name: &'a str,
         args: &'a RestoreArgs,
-        context: &'a Context,
+        context: &'a UtlContext,
     ) -> Result<Self, Error> {
         let has_peers = cluster.names().nth(1).is_some();
         let reading = Reading {
@@ -48,7 +50,7 @@ impl<'a> Job<'a> {
             )));
         }
         let is_explicit = context.mode == Mode::Compat || is_given("bump-revision", context);
-        let request = Request {
+        let request = RestoreRequest {
             cluster,
             name,
             token: &args.initial_cluster_token,
@@ -61,7 +63,7 @@ impl<'a> Job<'a> {
     }
 
     /// Chooses the bump and the token. `old` is the data that a server has used in the target.
-    pub(super) fn decide(&mut self, old: Option<&OldCluster>) -> Result<Decision, Error> {
+    pub(super) fn decide(&mut self, old: Option<&OldCluster>) -> Result<RestoreDecision, Error> {
         if self.request.has_peers() && plans_bump(self.args, self.context) {
             self.request.bump = Some(self.remedy(&old.cloned().unwrap_or_default())?.bump);
         }
@@ -72,7 +74,7 @@ impl<'a> Job<'a> {
     }
 
     /// Returns a bump and a token that pass `old`.
-    pub(super) fn remedy(&mut self, old: &OldCluster) -> Result<Decision, Error> {
+    pub(super) fn remedy(&mut self, old: &OldCluster) -> Result<RestoreDecision, Error> {
         self.read_as_bumped()?;
         Ok(self.request.remedy(old)?)
     }
@@ -93,7 +95,7 @@ impl<'a> Job<'a> {
 
 /// Returns whether a dry run of several members is free to choose their bump. Otherwise it checks
 /// the line that it was given.
-fn plans_bump(args: &RestoreArgs, context: &Context) -> bool {
+fn plans_bump(args: &RestoreArgs, context: &UtlContext) -> bool {
     args.dry_run
         && !is_given("bump-revision", context)
         && !has_data_suffix(&args.initial_cluster_token)

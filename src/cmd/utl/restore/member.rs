@@ -3,16 +3,16 @@
 use std::path::{Path, PathBuf};
 
 use super::node_wal::NodeWal;
-use super::{Context, RestoreArgs};
+use super::{RestoreArgs, UtlContext};
 use crate::cmd::Error;
 use crate::deployment::server_config::Flag;
-use crate::deployment::{self, Installer, Root};
+use crate::deployment::{self, Installer, NodeRoot};
 use crate::format::data_dir::layout;
-use crate::maintain::{DiskError, Owner};
-use crate::recovery::preflight::Directories;
+use crate::maintain::{DiskError, FileOwner};
+use crate::recovery::preflight::MemberDirectories;
 
 #[derive(Default)]
-pub(super) struct Member {
+pub(super) struct TargetMember {
     data_dir: PathBuf,
     wal_dir: Option<PathBuf>,
     pub(super) is_configured: bool,
@@ -25,8 +25,8 @@ pub(super) struct Member {
     pub(super) user: Option<u32>,
 }
 
-impl Member {
-    pub(super) fn of(args: &RestoreArgs, context: &Context) -> Result<Self, Error> {
+impl TargetMember {
+    pub(super) fn of(args: &RestoreArgs, context: &UtlContext) -> Result<Self, Error> {
         Self::at(Path::new(&args.data_dir), args, context)
     }
 
@@ -34,7 +34,7 @@ impl Member {
     pub(super) fn at(
         data_dir: &Path,
         args: &RestoreArgs,
-        context: &Context,
+        context: &UtlContext,
     ) -> Result<Self, Error> {
         let given = |flag, value: &String| super::is_given(flag, context).then(|| value.clone());
         let mut member = Self {
@@ -62,7 +62,7 @@ impl Member {
 
     /// Never takes `--initial-cluster` from `file`, because it differs between kubeadm's nodes.
     fn complete_from(self, file: &Path) -> Result<Self, Error> {
-        let settings = deployment::load(file, &Root::default())?;
+        let settings = deployment::load(file, &NodeRoot::default())?;
         if let Some(supervisor) = settings.installer.and_then(Installer::supervisor) {
             return Err(Error::new(format!("{supervisor} has its own restore command"))
                 .hint("see \"k3s and RKE2\" in docs/guides/lost-quorum.md"));
@@ -110,8 +110,8 @@ impl Member {
     }
 
     /// Returns etcd's user, if this process can give files to it.
-    pub(super) fn owner(&self) -> Option<Owner> {
-        Owner::of_user(self.user?)
+    pub(super) fn owner(&self) -> Option<FileOwner> {
+        FileOwner::of_user(self.user?)
     }
 
     /// Gives etcd's user the directories themselves, which belong to root on a new disk.
@@ -125,8 +125,8 @@ impl Member {
         }
     }
 
-    pub(super) fn directories(&self) -> Directories<'_> {
-        Directories {
+    pub(super) fn directories(&self) -> MemberDirectories<'_> {
+        MemberDirectories {
             data_dir: &self.data_dir,
             wal_dir: self.wal_dir.as_deref(),
             is_configured: self.has_configured_path,

@@ -5,7 +5,7 @@
 
 use std::path::{Path, PathBuf};
 
-use super::{Context, RestoreArgs};
+use super::{RestoreArgs, UtlContext};
 use crate::base::diagnostic::Diagnostic;
 use crate::base::text::shell::quote_path;
 use crate::cmd::Error;
@@ -36,7 +36,7 @@ impl NodeWal {
     pub(super) fn takes_new_member(
         &self,
         args: &RestoreArgs,
-        context: &Context,
+        context: &UtlContext,
     ) -> Result<bool, Error> {
         if holds_wal(&self.directory) {
             self.refuse(args, context)?;
@@ -52,7 +52,7 @@ impl NodeWal {
         &self,
         data_dir: &Path,
         args: &RestoreArgs,
-        context: &Context,
+        context: &UtlContext,
     ) -> Result<bool, Error> {
         let disk = OnDisk::default();
         let marker = Marker::read(&disk, &data_dir.join(layout::MEMBER));
@@ -82,7 +82,7 @@ impl NodeWal {
         Ok(true)
     }
 
-    fn announce(&self, context: &Context) {
+    fn announce(&self, context: &UtlContext) {
         context.note(Diagnostic::lone_note(format_args!(
             "using the WAL in {}, as configured in {}",
             self.directory.display(),
@@ -91,7 +91,7 @@ impl NodeWal {
     }
 
     /// Refuses to leave the old segments in this directory.
-    fn refuse(&self, args: &RestoreArgs, context: &Context) -> Result<(), Error> {
+    fn refuse(&self, args: &RestoreArgs, context: &UtlContext) -> Result<(), Error> {
         let text = format!(
             "etcd would start with the old WAL in {}, which {} names",
             self.directory.display(),

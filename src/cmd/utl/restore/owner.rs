@@ -3,7 +3,7 @@
 use std::os::unix::fs::MetadataExt as _;
 use std::path::{Path, PathBuf};
 
-use super::{Context, Mode};
+use super::{Mode, UtlContext};
 use crate::base::diagnostic::Diagnostic;
 use crate::base::text::shell::quote_path;
 use crate::format::data_dir::layout;
@@ -38,7 +38,7 @@ impl NewFiles {
     }
 
     /// `configured` is etcd's user, if its configuration names one.
-    pub(super) fn warn_about_owner(&self, configured: Option<u32>, context: &Context) {
+    pub(super) fn warn_about_owner(&self, configured: Option<u32>, context: &UtlContext) {
         let owner = |path: &PathBuf| path.metadata().ok().map(|found| (found.uid(), found.gid()));
         if let Some((0, _)) = owner(&self.member)
             && let Some((user @ 1.., group)) = match configured {

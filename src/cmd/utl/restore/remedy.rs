@@ -1,22 +1,22 @@
 //! Words the refusal of a restore in place, with the command that every host can run instead.
 
-use super::{Context, RestoreArgs, command_line};
+use super::{RestoreArgs, UtlContext, command_line};
 use crate::base::text::shell::quote;
 use crate::doctor::repair::bump_flags;
 use crate::maintain::InitialCluster;
-use crate::recovery::preflight::{Decision, Harm, OldCluster, Request};
+use crate::recovery::preflight::{OldCluster, RestoreDecision, RestoreHarm, RestoreRequest};
 
 /// Returns how to avoid `harms`.
 pub(super) fn hints(
-    harms: &[Harm],
-    request: &Request<'_>,
-    remedy: &Decision,
+    harms: &[RestoreHarm],
+    request: &RestoreRequest<'_>,
+    remedy: &RestoreDecision,
     old: &OldCluster,
     args: &RestoreArgs,
-    context: &Context,
+    context: &UtlContext,
 ) -> Vec<String> {
     let mut hints = Vec::new();
-    let is_identity = |harm: &Harm| matches!(harm, Harm::OtherMember { .. });
+    let is_identity = |harm: &RestoreHarm| matches!(harm, RestoreHarm::OtherMember { .. });
     if let Some(former) = &old.other_member {
         let flags = command_line::member_flags(request.cluster, former);
         hints.push(format!("if this is the host of {former}, restore with {flags}"));
@@ -34,9 +34,9 @@ pub(super) fn hints(
 /// Returns the hint that gives all hosts the same bump and token.
 pub(super) fn for_every_host(
     cluster: &InitialCluster,
-    remedy: &Decision,
+    remedy: &RestoreDecision,
     args: &RestoreArgs,
-    context: &Context,
+    context: &UtlContext,
 ) -> String {
     let start = "on every host, also where a restore has succeeded,";
     if !command_line::names_a_member(context) {

@@ -5,17 +5,17 @@ use std::path::{Path, PathBuf};
 
 use serde_json::json;
 
-use super::job::Job;
+use super::job::RestoreJob;
 use super::{Mode, alarms, command_line};
 use crate::cmd::output::{OutputOptions, Show, ShowError, json};
 use crate::cmd::utl::etcd_log::log;
 use crate::maintain::{InitialCluster, Restored};
-use crate::recovery::preflight::{BumpReason, Decision, OldCluster, Request};
+use crate::recovery::preflight::{BumpReason, OldCluster, RestoreDecision, RestoreRequest};
 
 pub(super) struct RestoreReport {
     /// The line that introduces `command` after a dry run. A restore has none.
     instruction: Option<String>,
-    decision: Decision,
+    decision: RestoreDecision,
     initial_cluster: String,
     members: Vec<RestoredMember>,
     /// The command that restores this result.
@@ -44,8 +44,8 @@ impl RestoredMember {
 }
 
 impl RestoreReport {
-    pub(super) fn new(job: &Job<'_>, decision: &Decision) -> Self {
-        let Job { args, context, request, .. } = job;
+    pub(super) fn new(job: &RestoreJob<'_>, decision: &RestoreDecision) -> Self {
+        let RestoreJob { args, context, request, .. } = job;
         // The bump of one member can follow the clock, so its command leaves the choice open.
         let command = if request.has_peers() {
             command_line::complete(request.cluster, decision, args, context)
@@ -63,7 +63,13 @@ impl RestoreReport {
     }
 
     /// Adds a member, and announces it if it was written.
-    pub(super) fn add(&mut self, name: &str, data_dir: &Path, restored: Restored, job: &Job<'_>) {
+    pub(super) fn add(
+        &mut self,
+        name: &str,
+        data_dir: &Path,
+        restored: Restored,
+        job: &RestoreJob<'_>,
+    ) {
         if job.context.mode == Mode::Compat {
             log_members(job.request.cluster, &restored);
         }
@@ -76,7 +82,7 @@ impl RestoreReport {
     }
 }
 
-fn instruction(job: &Job<'_>) -> &'static str {
+fn instruction(job: &RestoreJob<'_>) -> &'static str {
     if !job.reading.has_other_hosts {
         return if job.args.is_in_place() { "stop etcd, and run:" } else { "to restore it, run:" };
     }
@@ -87,14 +93,14 @@ fn instruction(job: &Job<'_>) -> &'static str {
 }
 
 /// Prints what the restore has chosen by itself, and what it has inherited from the backup.
-pub(super) fn explain(job: &Job<'_>, decision: &Decision, old: Option<&OldCluster>) {
-    let Job { args, context, request, source, .. } = job;
+pub(super) fn explain(job: &RestoreJob<'_>, decision: &RestoreDecision, old: Option<&OldCluster>) {
+    let RestoreJob { args, context, request, source, .. } = job;
     if let Some(reason) = decision.reason {
         let reason = match reason {
             BumpReason::OldData => "to pass that of the old data",
             BumpReason::Kubernetes => "because this is Kubernetes data",
         };
-        let unbumped = Request { bump: Some(0), ..*request };
+        let unbumped = RestoreRequest { bump: Some(0), ..*request };
         let is_harmful = |old| !unbumped.harms(old).is_ok_and(|harms| harms.is_empty());
         let force = if old.is_some_and(is_harmful) { " --force" } else { "" };
         context.note(format_args!(

@@ -3,21 +3,23 @@
 use std::fmt::Display;
 use std::path::{Path, PathBuf};
 
-use super::{Context, Mode, RestoreArgs};
-use crate::backup::{Backup, Target, is_backup, is_url, split_location};
+use super::{Mode, RestoreArgs, UtlContext};
+use crate::backup::{BackupCatalog, RestorePoint, is_backup, is_url, split_location};
 use crate::base::text::shell::quote_path;
 use crate::cmd::input::{describe_truncation, environment};
 use crate::cmd::offline::salvage_hint;
 use crate::cmd::utl::backup::parse_target;
 use crate::cmd::{Error, Progress};
-use crate::format::input::{History, Scratch};
+use crate::format::input::{HistoryRetention, Scratch};
 use crate::inspect::restored::{active_alarms, member_around, newest_revision, plausible_revision};
 use crate::inspect::{self, Database, OpenError, Opening};
 use crate::maintain::{OnDisk, RestoreError, expect_hash};
 use crate::pb::etcdserverpb::AlarmType;
 use crate::recovery::preflight::CheckedSource;
-use crate::recovery::source::{Accept, Checks, Source, Usage, describe_lone_file, replay};
-use crate::recovery::{Input, SalvageOptions, salvage};
+use crate::recovery::source::{
+    AcceptedLosses, CheckedInput, Checks, InputUsage, describe_lone_file, replay,
+};
+use crate::recovery::{RecoveryInput, SalvageOptions, salvage};
 use crate::store::ReplayEnd;
 
 /// An input, and how a restore reads it.
@@ -43,7 +45,7 @@ impl Opened {
     pub(super) fn sha256(
         &self,
         args: &RestoreArgs,
-        context: &Context,
+        context: &UtlContext,
     ) -> Result<Option<[u8; 32]>, Error> {
         let is_verified = !args.force && !args.skip_hash_check;
         Ok(self.checked.sha256(is_verified, &context.reader.opening)?)
@@ -60,7 +62,7 @@ impl Opened {
 pub(super) fn open(
     reading: Reading<'_>,
     args: &RestoreArgs,
-    context: &Context,
+    context: &UtlContext,
 ) -> Result<Opened, Error> {
     let argument = reading.input;
     let target = parse_target(args.to_rev, args.to_time.as_deref())?;
@@ -70,15 +72,19 @@ pub(super) fn open(
         path.push(format!("@{point}"));
         PathBuf::from(path)
     };
-    if suffix.is_some() && !matches!(target, Target::Latest) {
+    if suffix.is_some() && !matches!(target, RestorePoint::Latest) {
         return Err(Error::usage("use either LOCATION@..., or --to-rev or --to-time"));
     }
     let (argument, cut) = match target {
-        Target::Latest => (argument.to_owned(), None),
-        Target::Revision(revision) if is_continuous(location) => (with_suffix(&revision), None),
-        Target::Revision(revision) => (argument.to_owned(), Some(revision)),
-        Target::Time(time) if is_backup(location) || is_url(location) => (with_suffix(&time), None),
-        Target::Time(_) => {
+        RestorePoint::Latest => (argument.to_owned(), None),
+        RestorePoint::Revision(revision) if is_continuous(location) => {
+            (with_suffix(&revision), None)
+        }
+        RestorePoint::Revision(revision) => (argument.to_owned(), Some(revision)),
+        RestorePoint::Time(time) if is_backup(location) || is_url(location) => {
+            (with_suffix(&time), None)
+        }
+        RestorePoint::Time(_) => {
             return Err(Error::usage(
                 "--to-time needs a continuous backup, because etcd stores no times",
             )
@@ -103,11 +109,12 @@ pub(super) fn open(
     }
     let scratch = Scratch::new(&context.reader.opening.temporary)?;
     let snapshot = scratch.path().join("snapshot.db");
-    let mut input = Input { path: checked.path(), wal_dir: None, opening: &context.reader.opening };
+    let mut input =
+        RecoveryInput { path: checked.path(), wal_dir: None, opening: &context.reader.opening };
     if let CheckedSource::Opened(source) = &checked
         && let Some(member) = source.member()
     {
-        input = Input { path: member, wal_dir: source.wal_dir(), ..input };
+        input = RecoveryInput { path: member, wal_dir: source.wal_dir(), ..input };
     }
     cut_at(input, revision, &snapshot, args, context)?;
     let (checked, _) =
@@ -116,7 +123,8 @@ pub(super) fn open(
 }
 
 fn is_continuous(location: &Path) -> bool {
-    is_backup(location) || is_url(location) && Backup::open(location, None, &environment()).is_ok()
+    is_backup(location)
+        || is_url(location) && BackupCatalog::open(location, None, &environment()).is_ok()
 }
 
 /// Returns whether the same arguments can give a host that runs them later another revision.
@@ -134,11 +142,11 @@ pub(super) fn depends_on_the_time(args: &RestoreArgs) -> bool {
 
 /// Writes a snapshot of `revision`, which can be in the database's history or in the WAL.
 fn cut_at(
-    input: Input<'_>,
+    input: RecoveryInput<'_>,
     revision: i64,
     out: &Path,
     args: &RestoreArgs,
-    context: &Context,
+    context: &UtlContext,
 ) -> Result<(), Error> {
     let options = SalvageOptions {
         to_revision: Some(revision),
@@ -164,9 +172,10 @@ fn cut_at(
 fn check(
     reading: Reading<'_>,
     args: &RestoreArgs,
-    context: &Context,
+    context: &UtlContext,
 ) -> Result<(CheckedSource, bool), Error> {
-    let history = if reading.drops_history { History::Drop } else { History::DropIfLarge };
+    let history =
+        if reading.drops_history { HistoryRetention::Drop } else { HistoryRetention::DropIfLarge };
     let input = context.reader.input_with(reading.input, reading.wal_dir, history)?;
     let path = input.path().to_owned();
     // The restore itself reports every error with etcdutl's message.
@@ -180,20 +189,20 @@ fn check(
         expect_hash(&OnDisk::default(), &path).map_err(|error| explain(&path, error, context))?;
     }
     let accept = match (args.force, args.skip_hash_check) {
-        (true, _) => Accept::Everything,
-        (false, true) => Accept::WrongHash,
-        (false, false) => Accept::Nothing,
+        (true, _) => AcceptedLosses::Everything,
+        (false, true) => AcceptedLosses::WrongHash,
+        (false, false) => AcceptedLosses::Nothing,
     };
     // A revision says by itself whether an uncommitted entry is wanted.
     let include_uncommitted = args.include_uncommitted.or(args.to_rev.map(|_| true));
-    let mut checks = Checks { accept, include_uncommitted, ..Checks::new(Usage::Restore) };
+    let mut checks = Checks { accept, include_uncommitted, ..Checks::new(InputUsage::Restore) };
     let ignored_member = if reading.has_other_hosts { member_around(&path) } else { None };
     if ignored_member.is_some() {
         checks.replay = Some(false);
     }
     let source = input.open_source(checks, &context.reader)?;
     if let Some(member) = &ignored_member {
-        let member = Input { path: member, ..input.files(&context.reader.opening) };
+        let member = RecoveryInput { path: member, ..input.files(&context.reader.opening) };
         expect_nothing_in_wal(&source, member, args, context)?;
     }
     Ok((CheckedSource::Opened(Box::new(source)), input.backup.is_some()))
@@ -201,10 +210,10 @@ fn check(
 
 /// Refuses to restore the `db` file `source` alone if the WAL of `member` has later revisions.
 fn expect_nothing_in_wal(
-    source: &Source,
-    member: Input<'_>,
+    source: &CheckedInput,
+    member: RecoveryInput<'_>,
     args: &RestoreArgs,
-    context: &Context,
+    context: &UtlContext,
 ) -> Result<(), Error> {
     let file = source.path().display();
     let is_committed_only = args.include_uncommitted == Some(false);
@@ -245,7 +254,7 @@ fn expect_nothing_in_wal(
 }
 
 /// Replaces an error with its cause. A truncated file or a wrong file also has no hash.
-fn explain(path: &Path, error: RestoreError, context: &Context) -> Error {
+fn explain(path: &Path, error: RestoreError, context: &UtlContext) -> Error {
     if !matches!(error, RestoreError::NoHash) {
         return error.into();
     }

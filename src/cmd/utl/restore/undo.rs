@@ -3,8 +3,8 @@
 use std::io::{self, Write};
 use std::path::{Path, PathBuf};
 
-use super::member::Member;
-use super::{Context, RestoreArgs, target};
+use super::member::TargetMember;
+use super::{RestoreArgs, UtlContext, target};
 use crate::base::diagnostic::Diagnostic;
 use crate::base::text::shell::quote_path;
 use crate::cmd::Error;
@@ -12,7 +12,7 @@ use crate::cmd::output::{OutputOptions, Show, ShowError, json};
 use crate::format::data_dir::layout;
 use crate::inspect::restored::stored_members;
 use crate::maintain::{Marker, OnDisk, RestoreError, parent_of};
-use crate::recovery::preflight::{Directories, InPlaceTarget, MemberPaths, OldMember};
+use crate::recovery::preflight::{InPlaceTarget, MemberDirectories, MemberPaths, OldMember};
 
 /// The flags of the restore that an undo accepts.
 const FLAGS: [&str; 6] = ["undo", "config", "wal-dir", "force", "timeout", "write-out"];
@@ -35,7 +35,11 @@ pub(super) fn command(old: &Path, wal_dir: Option<&Path>, lacks_wal: bool) -> St
     line
 }
 
-pub(super) fn run(args: &RestoreArgs, old: &Path, context: &Context) -> Result<UndoReport, Error> {
+pub(super) fn run(
+    args: &RestoreArgs,
+    old: &Path,
+    context: &UtlContext,
+) -> Result<UndoReport, Error> {
     let name = check_arguments(args, old, context)?;
     let data_dir = parent_of(old);
     let old = data_dir.join(name);
@@ -63,9 +67,9 @@ pub(super) fn run(args: &RestoreArgs, old: &Path, context: &Context) -> Result<U
         _ => {}
     }
 
-    let member = Member::at(data_dir, args, context)?;
+    let member = TargetMember::at(data_dir, args, context)?;
     // `old` proves that this is a data directory, even if `member` is missing.
-    let directories = Directories { is_configured: true, ..member.directories() };
+    let directories = MemberDirectories { is_configured: true, ..member.directories() };
     let paths = MemberPaths::check(directories).map_err(target::explain)?;
     let target = InPlaceTarget::lock(&paths, context.reader.opening.timeout);
     let target = target.map_err(target::explain)?;
@@ -99,7 +103,7 @@ pub(super) fn run(args: &RestoreArgs, old: &Path, context: &Context) -> Result<U
 fn check_arguments<'a>(
     args: &RestoreArgs,
     old: &'a Path,
-    context: &Context,
+    context: &UtlContext,
 ) -> Result<&'a str, Error> {
     if !args.args.is_empty() {
         return Err(Error::usage("--undo takes no backup"));
@@ -117,7 +121,7 @@ fn check_arguments<'a>(
 }
 
 /// Says where the restored data is, and what the undo means for clients and for the other members.
-fn describe(paths: &MemberPaths<'_>, undone: Option<&str>, context: &Context) {
+fn describe(paths: &MemberPaths<'_>, undone: Option<&str>, context: &UtlContext) {
     let data_dir = paths.data_dir;
     let wal_dir = paths.separate_wal();
     let member = data_dir.join(layout::MEMBER);

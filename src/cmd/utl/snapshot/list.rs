@@ -11,10 +11,10 @@ use crate::base::os::parallel;
 use crate::cmd::analysis::SummaryFormat;
 use crate::cmd::input::{self, WalChoice};
 use crate::cmd::output::{Color, single_line, table};
-use crate::cmd::utl::Context;
+use crate::cmd::utl::UtlContext;
 use crate::cmd::utl::cli::reader_timeout;
 use crate::cmd::{Error, Exit, Progress, formats};
-use crate::format::input::{Options, is_blank, is_named_snapshot, may_be_backup};
+use crate::format::input::{InputOptions, is_blank, is_named_snapshot, may_be_backup};
 use crate::inspect::verify::find_wrong_hash;
 use crate::inspect::{self, BoltError, Database, OpenError};
 
@@ -73,7 +73,7 @@ enum HashState {
     NotChecked,
 }
 
-pub(super) fn run(args: &ListArgs, context: &mut Context) -> Result<Exit, Error> {
+pub(super) fn run(args: &ListArgs, context: &mut UtlContext) -> Result<Exit, Error> {
     let [directory] = &args.args[..] else {
         return Err(Error::usage("snapshot list takes one directory"));
     };
@@ -128,9 +128,9 @@ fn find_files(directory: &Path) -> io::Result<Vec<(Timestamp, PathBuf)>> {
 }
 
 /// Returns `None` if the file turns out to be no snapshot.
-fn check_file(file: &Path, context: &Context) -> Option<SnapshotCheck> {
+fn check_file(file: &Path, context: &UtlContext) -> Option<SnapshotCheck> {
     // A snapshot whose start is destroyed must be listed as damaged.
-    let options = Options { accepts_unknown: true, ..context.reader.options.clone() };
+    let options = InputOptions { accepts_unknown: true, ..context.reader.options.clone() };
     let opened = match input::open_for_checks(file, &options, WalChoice::Unused, context.mode) {
         Ok(opened) if opened.path().is_dir() => return None,
         Ok(opened) => opened,

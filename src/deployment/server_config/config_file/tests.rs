@@ -4,7 +4,7 @@ use super::*;
 use crate::deployment::server_config::Flag;
 use crate::format::input::decode_text;
 
-fn read(text: &str) -> Result<Values, String> {
+fn read(text: &str) -> Result<FlagValues, String> {
     parse("f", text, FlagDialect::Ekd)
 }
 
@@ -96,7 +96,7 @@ fn advertised_urls_are_optional() {
 #[test]
 fn json_is_yaml_too() {
     assert_eq!(read(r#"{"name": "b", "max-wals": 0}"#).unwrap().text(Flag::Name), "b");
-    assert_eq!(read("").unwrap(), Values::default());
+    assert_eq!(read("").unwrap(), FlagValues::default());
     assert!(!read("name: a").unwrap().is_set(Flag::ListenClientUrls));
 }
 

@@ -6,7 +6,7 @@ use std::os::unix::ffi::OsStrExt as _;
 use crate::base::go::flags::quoted;
 use crate::deployment::server_config::config_file::{flag_text, nested_flag};
 use crate::deployment::server_config::environment::etcd_flag;
-use crate::deployment::server_config::{Flag, Values, legacy};
+use crate::deployment::server_config::{Flag, FlagValues, legacy};
 
 pub(crate) const PREFIX: &str = "ETCD_CFG_";
 
@@ -41,7 +41,7 @@ impl CfgVariables {
     }
 
     /// Discards every variable with a warning. Fails if one can restrict access.
-    pub(crate) fn discard(&mut self, values: &mut Values, reason: &str) -> Result<(), String> {
+    pub(crate) fn discard(&mut self, values: &mut FlagValues, reason: &str) -> Result<(), String> {
         self.0.drain(..).try_for_each(|(name, value)| {
             let is_in_effect = flag_of(&name).is_some_and(|it| value == values.text(it));
             if is_in_effect { Ok(()) } else { ignore(values, &name, reason) }
@@ -52,7 +52,7 @@ impl CfgVariables {
     /// could open the server to the host's network or bypass one of them.
     pub(crate) fn check_listener(
         &self,
-        values: &Values,
+        values: &FlagValues,
         uses_host_network: bool,
     ) -> Result<(), String> {
         let flag = Flag::ListenClientUrls;
@@ -67,7 +67,7 @@ impl CfgVariables {
     }
 
     /// Overrides the settings of the other variables, or those of the config file.
-    pub(crate) fn apply(&self, values: &mut Values) -> Result<(), String> {
+    pub(crate) fn apply(&self, values: &mut FlagValues) -> Result<(), String> {
         for (name, raw) in &self.0 {
             let key = key_of(name);
             let raw = raw.as_bytes();
@@ -112,7 +112,7 @@ fn may_restrict(name: &str) -> bool {
     ACCESS_WORDS.into_iter().any(has) && !has("PEER") && !has("METRICS")
 }
 
-fn ignore(values: &mut Values, name: &str, reason: &str) -> Result<(), String> {
+fn ignore(values: &mut FlagValues, name: &str, reason: &str) -> Result<(), String> {
     if may_restrict(name) {
         return Err(format!(
             "{name} may restrict access, but would be ignored because {reason}; replace it with a flag of `ekd --help`, or remove it"

@@ -4,12 +4,16 @@
 //! an error, so either choice would conflict with the settings of some users.
 
 use crate::deployment::server_config::rules::is_tls_requested;
-use crate::deployment::server_config::{Flag, Property, Values};
+use crate::deployment::server_config::{Flag, FlagValues, Property};
 
 pub(super) const VARIABLE: &str = "EKD_DEFAULT_HOST";
 
 /// Makes `host` the default address. Call this after every source of settings has been read.
-pub(crate) fn apply(values: &mut Values, host: &str, has_config_file: bool) -> Result<(), String> {
+pub(crate) fn apply(
+    values: &mut FlagValues,
+    host: &str,
+    has_config_file: bool,
+) -> Result<(), String> {
     if values.is_set(Flag::ListenClientUrls) {
         return Ok(());
     }
@@ -27,7 +31,7 @@ pub(crate) fn apply(values: &mut Values, host: &str, has_config_file: bool) -> R
 }
 
 /// Returns why the default host could expose more than the user intends.
-fn reason_for_loopback(values: &Values, has_config_file: bool) -> Option<&'static str> {
+fn reason_for_loopback(values: &FlagValues, has_config_file: bool) -> Option<&'static str> {
     let is_present = |flag| values.is_set(flag) || values.empty_variables.contains(&flag);
     let expects_tls = Flag::with(Property::ExpectsTls).any(is_present)
         || values.text(Flag::AdvertiseClientUrls).contains("https://");
@@ -48,8 +52,8 @@ mod tests {
     use super::*;
     use crate::deployment::server_config::rules::client_urls;
 
-    fn read(host: &str, line: &str) -> Result<Values, String> {
-        let mut values = Values::from_line(line);
+    fn read(host: &str, line: &str) -> Result<FlagValues, String> {
+        let mut values = FlagValues::from_line(line);
         apply(&mut values, host, line.contains("--config-file")).map(|()| values)
     }
 
@@ -87,7 +91,7 @@ mod tests {
     #[test]
     fn empty_tls_variable_keeps_the_server_on_loopback() {
         for (name, is_exposed) in [("ETCD_CERT_FILE", false), ("ETCD_NAME", true)] {
-            let mut values = Values::default();
+            let mut values = FlagValues::default();
             crate::deployment::server_config::environment::read(
                 &mut values,
                 [(name.into(), "".into())],

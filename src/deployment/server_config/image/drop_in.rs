@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 use super::cfg_variables::{CfgVariables, PREFIX};
 use super::{OwnImage, bitnami};
 use crate::deployment::server_config::rules::is_tls_requested;
-use crate::deployment::server_config::{Files, Flag, Support, Values};
+use crate::deployment::server_config::{Flag, FlagSupport, FlagValues, ServerFiles};
 
 /// Only that image sets this variable. Without it, `ekd` obeys none of Bitnami's variables or paths.
 pub(super) const VARIABLE: &str = "EKD_DROP_IN";
@@ -14,11 +14,11 @@ pub(super) const VARIABLE: &str = "EKD_DROP_IN";
 /// Bitnami's config file and `ETCD_CFG_*` apply, unless `values` has one of etcd's flags or names
 /// another file.
 pub(crate) fn choose_sources(
-    values: &mut Values,
+    values: &mut FlagValues,
     cfg_variables: &mut CfgVariables,
-    files: &dyn Files,
+    files: &dyn ServerFiles,
 ) -> Result<(), String> {
-    let flag = values.iter().map(|(flag, _)| flag).find(|flag| flag.support() != Support::Own);
+    let flag = values.iter().map(|(flag, _)| flag).find(|flag| flag.support() != FlagSupport::Own);
     if let Some(flag) = flag {
         return cfg_variables.discard(values, &format!("the server is started with --{flag}"));
     }
@@ -30,7 +30,7 @@ pub(crate) fn choose_sources(
 
 /// Listens on all interfaces only if the service was written for Bitnami's image, which does.
 pub(crate) fn limit_default_host(
-    values: &mut Values,
+    values: &mut FlagValues,
     image: &OwnImage,
     cfg_variables: &CfgVariables,
 ) {
@@ -53,11 +53,11 @@ pub(crate) fn limit_default_host(
 /// the data directory, which both replaced images obey. `plain` is the data directory without
 /// `ETCD_CFG_*`.
 pub(crate) fn apply(
-    values: &mut Values,
+    values: &mut FlagValues,
     is_fixed: bool,
     plain: &Path,
     cfg_variables: &CfgVariables,
-    files: &dyn Files,
+    files: &dyn ServerFiles,
 ) {
     if values.is_set(Flag::ListenClientUrls) && !values.is_set(Flag::AdvertiseClientUrls) {
         values.put(Flag::AdvertiseClientUrls, bitnami::ADVERTISED_URL);
@@ -71,11 +71,11 @@ pub(crate) fn apply(
 /// etcd's image obeys `ETCD_DATA_DIR`, and Bitnami's overwrites it. The service's files show which
 /// image it was written for: a directory with data wins, and then a directory on a volume.
 fn choose_data_dir(
-    values: &mut Values,
+    values: &mut FlagValues,
     is_fixed: bool,
     plain: &Path,
     variable: &str,
-    files: &dyn Files,
+    files: &dyn ServerFiles,
 ) {
     let own = values.data_dir();
     let bitnami: &[&str] = if is_fixed { &[] } else { &[bitnami::DATA_DIR, bitnami::OLD_DATA_DIR] };

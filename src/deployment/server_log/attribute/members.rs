@@ -6,7 +6,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
-use super::roster::{Author, Roster};
+use super::roster::{Author, LogRoster};
 use super::writers::{Origin, Part, Writer, Writers};
 use crate::deployment::server_log::Time;
 use crate::deployment::server_log::report::Id;
@@ -83,7 +83,7 @@ struct Resolver<'w> {
 }
 
 /// `copies` has the pairs of parts that are from one log.
-pub(crate) fn resolve(writers: &Writers, copies: &[(usize, usize)]) -> Roster {
+pub(crate) fn resolve(writers: &Writers, copies: &[(usize, usize)]) -> LogRoster {
     let mut resolver = Resolver::new(writers);
     resolver.find_proxies();
     let parts = &writers.parts;
@@ -110,7 +110,7 @@ pub(crate) fn resolve(writers: &Writers, copies: &[(usize, usize)]) -> Roster {
     let names = resolver.names();
     let authors: Vec<_> =
         writers.writers.iter().map(|writer| resolver.author(writer, &names)).collect();
-    Roster::new(writers, &authors, names)
+    LogRoster::new(writers, &authors, names)
 }
 
 impl<'w> Resolver<'w> {

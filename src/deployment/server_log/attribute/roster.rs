@@ -6,7 +6,7 @@ use super::members::group;
 use super::writers::Writers;
 use crate::deployment::server_log::Time;
 use crate::deployment::server_log::collect::fact::host_of;
-use crate::deployment::server_log::report::{Id, Member};
+use crate::deployment::server_log::report::{Id, LoggedMember};
 
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Author {
@@ -19,7 +19,7 @@ pub(crate) enum Author {
 /// Whose records a writer has.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct Attribution {
-    /// The position in [`Roster::members`].
+    /// The position in [`LogRoster::members`].
     pub(crate) member: usize,
     pub(crate) run: usize,
     /// The same number for the rotated files of one log.
@@ -27,9 +27,9 @@ pub(crate) struct Attribution {
 }
 
 #[derive(Debug, Default)]
-pub(crate) struct Roster {
+pub(crate) struct LogRoster {
     /// The members by name, and then the stand-ins for unknown ones.
-    pub(crate) members: Vec<Member>,
+    pub(crate) members: Vec<LoggedMember>,
     /// The number of members before the stand-ins.
     pub(crate) known: usize,
     /// The records of a copy or of a proxy do not count, and have `None`.
@@ -43,7 +43,7 @@ pub(crate) struct Roster {
     addresses: BTreeMap<u64, String>,
 }
 
-impl Roster {
+impl LogRoster {
     /// `authors` has the author of each writer.
     pub(crate) fn new(all: &Writers, authors: &[Author], names: BTreeMap<u64, String>) -> Self {
         let Writers { writers, parts, .. } = all;
@@ -117,12 +117,12 @@ impl Roster {
 }
 
 /// `own` has the member's writers, sorted by the time of their last record.
-fn member(name: &str, all: &Writers, own: &[usize]) -> Member {
+fn member(name: &str, all: &Writers, own: &[usize]) -> LoggedMember {
     let writers = || own.iter().rev().map(|writer| &all.writers[*writer]);
     let times =
         || writers().filter_map(|writer| writer.times).filter(|(_, last)| *last != Time::UNKNOWN);
     let files: BTreeSet<_> = writers().map(|writer| &*all.parts[writer.part].origin.file).collect();
-    Member {
+    LoggedMember {
         name: name.to_owned(),
         id: writers().find_map(|writer| writer.claim.id).map(Id),
         cluster_id: writers().find_map(|writer| writer.claim.cluster).map(Id),

@@ -22,8 +22,8 @@ use crate::base::excerpt::truncate;
 use crate::base::text::initial_cluster;
 use crate::deployment::server_log::Time;
 use crate::deployment::server_log::classify::pattern::split_at;
-use crate::deployment::server_log::parse::fields::Value;
-use crate::deployment::server_log::parse::record::Format;
+use crate::deployment::server_log::parse::fields::FieldValue;
+use crate::deployment::server_log::parse::record::RecordFormat;
 
 /// The most writers, names and addresses that are remembered.
 const MAX_ENTRIES: usize = 50_000;
@@ -82,7 +82,7 @@ pub(crate) struct Claim {
 }
 
 impl Claim {
-    pub(crate) fn set_name(&mut self, name: Value<'_>) {
+    pub(crate) fn set_name(&mut self, name: FieldValue<'_>) {
         let name = truncate(name.text().trim(), MAX_NAME_BYTES).to_owned();
         self.name = Some(name).filter(|name| !name.is_empty());
     }
@@ -99,7 +99,7 @@ pub(crate) struct Writer {
 
 /// The current position of a stream.
 #[derive(Debug, Default)]
-pub(crate) struct Cursor {
+pub(crate) struct StreamCursor {
     pub(crate) part: usize,
     /// The writer of the records without a claim.
     pub(crate) writer: usize,
@@ -130,7 +130,7 @@ pub(crate) struct Writers {
 }
 
 impl Writers {
-    pub(crate) fn open(&mut self, file: &Arc<str>, source: &str) -> Cursor {
+    pub(crate) fn open(&mut self, file: &Arc<str>, source: &str) -> StreamCursor {
         let source = truncate(source, MAX_NAME_BYTES).to_owned();
         let origin = Origin {
             stream: self.parts.len(),
@@ -141,7 +141,7 @@ impl Writers {
         self.add_part(origin.into(), self.parts.len())
     }
 
-    fn add_part(&mut self, origin: Arc<Origin>, run: usize) -> Cursor {
+    fn add_part(&mut self, origin: Arc<Origin>, run: usize) -> StreamCursor {
         let part = self.parts.len();
         let writer = self.writers.len();
         self.parts.push(Part {
@@ -154,10 +154,10 @@ impl Writers {
             grpc_records: 0,
         });
         self.writers.push(Writer { part, claim: Claim::default(), copy_of: None, times: None });
-        Cursor { part, writer, claimant: writer, ..Cursor::default() }
+        StreamCursor { part, writer, claimant: writer, ..StreamCursor::default() }
     }
 
-    fn split(&mut self, cursor: &mut Cursor, run: usize) {
+    fn split(&mut self, cursor: &mut StreamCursor, run: usize) {
         if self.writers.len() < MAX_ENTRIES {
             *cursor = self.add_part(self.parts[cursor.part].origin.clone(), run);
         } else {
@@ -165,7 +165,7 @@ impl Writers {
         }
     }
 
-    pub(crate) fn mark_mixed(&mut self, cursor: &Cursor) {
+    pub(crate) fn mark_mixed(&mut self, cursor: &StreamCursor) {
         self.mixed_streams.insert(self.parts[cursor.part].origin.stream);
     }
 
@@ -174,11 +174,11 @@ impl Writers {
     }
 
     /// Starts a new run if the time changes its direction.
-    pub(crate) fn advance(&mut self, cursor: &mut Cursor, format: Format, time: Time) {
+    pub(crate) fn advance(&mut self, cursor: &mut StreamCursor, format: RecordFormat, time: Time) {
         let clock = match format {
-            Format::Zap => 0,
-            Format::Capnslog => 1,
-            Format::Raft | Format::Bare => return,
+            RecordFormat::Zap => 0,
+            RecordFormat::Capnslog => 1,
+            RecordFormat::Raft | RecordFormat::Bare => return,
         };
         let has_turned = cursor.clocks[clock].is_some_and(|(first, latest)| {
             if time < latest {
@@ -204,7 +204,7 @@ impl Writers {
     }
 
     /// Notes a record of a start. The new process can have another name and ID.
-    pub(crate) fn start(&mut self, cursor: &mut Cursor, claim: &Claim, time: Time) {
+    pub(crate) fn start(&mut self, cursor: &mut StreamCursor, claim: &Claim, time: Time) {
         cursor.id = None;
         cursor.has_exited = false;
         if claim.name.is_none() {
@@ -224,7 +224,7 @@ impl Writers {
     }
 
     /// Returns the writer of a record, and checks its claim against those before it.
-    pub(crate) fn claim(&mut self, cursor: &mut Cursor, claim: Claim) -> usize {
+    pub(crate) fn claim(&mut self, cursor: &mut StreamCursor, claim: Claim) -> usize {
         if claim == Claim::default() {
             return cursor.writer;
         }
@@ -270,13 +270,13 @@ impl Writers {
             if self.names_by_address.len() < MAX_ENTRIES
                 && let Some(address) = url.and_then(address_of)
             {
-                let name = Value(truncate(name, MAX_NAME_BYTES)).text();
+                let name = FieldValue(truncate(name, MAX_NAME_BYTES)).text();
                 self.names_by_address.insert(address.to_owned(), name.into_owned());
             }
         }
     }
 
-    pub(crate) fn add_address(&mut self, [id, urls]: [Value<'_>; 2]) {
+    pub(crate) fn add_address(&mut self, [id, urls]: [FieldValue<'_>; 2]) {
         if let Some(id) = id.id()
             && !self.addresses.contains_key(&id)
             && self.addresses.len() < MAX_ENTRIES

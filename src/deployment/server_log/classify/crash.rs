@@ -2,9 +2,9 @@
 //!
 //! Every Go program prints the same first line, so the lines after it decide whose failure it is.
 
-use crate::base::causes::{CauseId, Group};
-use crate::base::excerpt::{Excerpt, Origin};
-use crate::deployment::server_log::report::Span;
+use crate::base::causes::{CauseGroup, CauseId};
+use crate::base::excerpt::{Excerpt, TextOrigin};
+use crate::deployment::server_log::report::LogSpan;
 
 /// The number of lines with text in the usage message after a flag error.
 const USAGE_LINES: u64 = 17;
@@ -40,7 +40,7 @@ pub(crate) fn is_stack_line(text: &str) -> bool {
 #[derive(Debug)]
 pub(crate) struct Crash {
     pub(crate) text: Excerpt,
-    pub(crate) span: Span,
+    pub(crate) span: LogSpan,
     pub(crate) lines: u64,
     goroutines: u64,
     /// A later line names some program's code.
@@ -55,8 +55,8 @@ impl Crash {
         is_panic(text) || is_flag_error(text)
     }
 
-    pub(crate) fn new(text: &str, span: Span) -> Self {
-        let text = Excerpt::new(text, Origin::Known);
+    pub(crate) fn new(text: &str, span: LogSpan) -> Self {
+        let text = Excerpt::new(text, TextOrigin::Known);
         Self {
             text,
             span,
@@ -118,6 +118,6 @@ impl Crash {
     pub(crate) fn is_etcds(&self, follows_etcd: bool, has_prefix: bool) -> bool {
         self.names_etcd
             || follows_etcd && !self.has_trace
-            || (follows_etcd || !has_prefix) && self.kind().is_in(Group::Data)
+            || (follows_etcd || !has_prefix) && self.kind().is_in(CauseGroup::Data)
     }
 }

@@ -2,16 +2,16 @@
 //! `tests/it/server_log/messages.rs`.
 //!
 //! A pattern matches the start of a message, or all of it if the pattern ends in `$`. The first
-//! match wins. `{name}` captures text under the name of zap's field, so that one [`Meaning`] serves
-//! both zap and the sentences of etcd 3.4. A fatal record is reported even without a row.
+//! match wins. `{name}` captures text under the name of zap's field, so that one [`MessageMeaning`]
+//! serves both zap and the sentences of etcd 3.4. A fatal record is reported even without a row.
 
-use super::pattern::Match;
+use super::pattern::MessageMatch;
 use crate::base::causes::CauseId;
 use crate::deployment::server_log::collect::fact::{ExitSource, Proof, StartStep};
 use crate::deployment::server_log::report::EventKind;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Meaning {
+pub(crate) enum MessageMeaning {
     Start(StartStep),
     /// The member's own name, during a start.
     Name,
@@ -73,7 +73,7 @@ pub(crate) enum Meaning {
     Nothing,
 }
 
-impl Meaning {
+impl MessageMeaning {
     /// An alarm lasts without further records.
     pub(crate) fn is_alarm(self) -> bool {
         matches!(
@@ -84,7 +84,7 @@ impl Meaning {
 
     /// Returns whether other programs could log such a message too.
     pub(crate) fn is_generic(self) -> bool {
-        use Meaning::*;
+        use MessageMeaning::*;
         matches!(
             self,
             Start(_)
@@ -109,19 +109,19 @@ const CLOSED_LISTENER: &str = "closed network connection";
 /// Returns the name under which a harmless record is counted.
 ///
 /// With the `Harmless` rows of the table, this is the only list of what is harmless.
-pub(crate) fn harmless_name(known: &Match<'_>, is_restarting: bool) -> Option<&'static str> {
+pub(crate) fn harmless_name(known: &MessageMatch<'_>, is_restarting: bool) -> Option<&'static str> {
     let ends_with = |field, ends: &[&str]| {
         let [value] = known.get([field]);
         ends.iter().any(|end| value.0.ends_with(end))
     };
     match known.meaning {
-        Meaning::Harmless(name) => Some(name),
-        Meaning::HarmlessInRestart(name) => is_restarting.then_some(name),
-        Meaning::Rejected => {
+        MessageMeaning::Harmless(name) => Some(name),
+        MessageMeaning::HarmlessInRestart(name) => is_restarting.then_some(name),
+        MessageMeaning::Rejected => {
             ends_with("error", &["EOF", "reset by peer", CLOSED_LISTENER, "broken pipe"])
                 .then_some("connections closed before TLS")
         }
-        Meaning::Start(StartStep::Server) => {
+        MessageMeaning::Start(StartStep::Server) => {
             ends_with("data-dir", &["/db/etcd-tmp"]).then_some("the throwaway start of k3s or RKE2")
         }
         _ => None,
@@ -129,8 +129,8 @@ pub(crate) fn harmless_name(known: &Match<'_>, is_restarting: bool) -> Option<&'
 }
 
 #[rustfmt::skip]
-pub(crate) static MESSAGES: &[(&str, Meaning)] = {
-    use {EventKind::*, ExitSource::*, Meaning::*, CauseId::*, Proof::*, StartStep::*};
+pub(crate) static MESSAGES: &[(&str, MessageMeaning)] = {
+    use {EventKind::*, ExitSource::*, MessageMeaning::*, CauseId::*, Proof::*, StartStep::*};
     &[
     // Starts and stops
     ("Running: $", Start(Process)),

@@ -2,9 +2,9 @@
 
 use std::sync::LazyLock;
 
-use super::messages::{MESSAGES, Meaning};
-use crate::deployment::server_log::parse::fields::{Members, Value, pick};
-use crate::deployment::server_log::parse::record::{Format, Record};
+use super::messages::{MESSAGES, MessageMeaning};
+use crate::deployment::server_log::parse::fields::{FieldValue, ObjectMembers, pick};
+use crate::deployment::server_log::parse::record::{LogRecord, RecordFormat};
 
 const MAX_CAPTURES: usize = 4;
 /// raft starts its messages with the ID of the member that logs them.
@@ -16,7 +16,7 @@ struct Pattern {
     /// The name of each placeholder, and the text after it.
     steps: Vec<(&'static str, &'static str)>,
     is_exact: bool,
-    meaning: Meaning,
+    meaning: MessageMeaning,
 }
 
 /// The patterns, by the [`bucket`] of their first text.
@@ -41,9 +41,9 @@ fn bucket(text: &str) -> Option<usize> {
 }
 
 impl Pattern {
-    fn capture<'a>(&self, message: &'a str) -> Option<[Value<'a>; MAX_CAPTURES]> {
+    fn capture<'a>(&self, message: &'a str) -> Option<[FieldValue<'a>; MAX_CAPTURES]> {
         let mut rest = message.strip_prefix(self.start)?;
-        let mut captures = [Value::default(); MAX_CAPTURES];
+        let mut captures = [FieldValue::default(); MAX_CAPTURES];
         for ((_, text), capture) in self.steps.iter().zip(&mut captures) {
             (capture.0, rest) = if text.is_empty() { (rest, "") } else { split_at(rest, text)? };
         }
@@ -61,22 +61,22 @@ pub(crate) fn split_at<'a>(text: &'a str, separator: &str) -> Option<(&'a str, &
 }
 
 /// A known message.
-pub(crate) struct Match<'a> {
-    pub(crate) meaning: Meaning,
+pub(crate) struct MessageMatch<'a> {
+    pub(crate) meaning: MessageMeaning,
     /// The member that logged it, if the message says so.
     pub(crate) own_id: Option<u64>,
     steps: &'static [(&'static str, &'static str)],
-    captures: [Value<'a>; MAX_CAPTURES],
-    fields: Members<'a>,
+    captures: [FieldValue<'a>; MAX_CAPTURES],
+    fields: ObjectMembers<'a>,
 }
 
-impl<'a> Match<'a> {
-    pub(crate) fn find(record: &Record<'a>) -> Option<Self> {
+impl<'a> MessageMatch<'a> {
+    pub(crate) fn find(record: &LogRecord<'a>) -> Option<Self> {
         let message = record.message.strip_prefix("raft.node: ").unwrap_or(record.message);
         let digits = message.bytes().take_while(u8::is_ascii_hexdigit).count();
         // IDs are random, so they are longer than a word such as "added".
         let (own_id, message) = match message[digits..].strip_prefix(' ') {
-            Some(rest) if digits > 8 => (Value(&message[..digits]).id(), rest),
+            Some(rest) if digits > 8 => (FieldValue(&message[..digits]).id(), rest),
             _ => (None, message),
         };
         PATTERNS[bucket(message)?].iter().find_map(|pattern| {
@@ -85,11 +85,13 @@ impl<'a> Match<'a> {
                 return None;
             }
             let meaning = match pattern.meaning {
-                Meaning::BareExit(source) if record.format == Format::Bare => Meaning::Exit(source),
-                Meaning::HarmlessIf(error, name) if record.error_text().contains(error) => {
-                    Meaning::Harmless(name)
+                MessageMeaning::BareExit(source) if record.format == RecordFormat::Bare => {
+                    MessageMeaning::Exit(source)
                 }
-                Meaning::BareExit(_) | Meaning::HarmlessIf(..) => return None,
+                MessageMeaning::HarmlessIf(error, name) if record.error_text().contains(error) => {
+                    MessageMeaning::Harmless(name)
+                }
+                MessageMeaning::BareExit(_) | MessageMeaning::HarmlessIf(..) => return None,
                 meaning => meaning,
             };
             let fields = record.fields.clone();
@@ -99,12 +101,12 @@ impl<'a> Match<'a> {
 
     /// Returns placeholders or JSON fields by name.
     #[inline]
-    pub(crate) fn get<const N: usize>(&self, names: [&str; N]) -> [Value<'a>; N] {
+    pub(crate) fn get<const N: usize>(&self, names: [&str; N]) -> [FieldValue<'a>; N] {
         pick(self.all(), names)
     }
 
     #[inline]
-    pub(crate) fn all(&self) -> impl Iterator<Item = (&'a str, Value<'a>)> {
+    pub(crate) fn all(&self) -> impl Iterator<Item = (&'a str, FieldValue<'a>)> {
         let captures = self.steps.iter().zip(&self.captures).map(|(step, value)| (step.0, *value));
         captures.chain(self.fields.clone())
     }

@@ -4,19 +4,19 @@ use std::io::{self, BufRead};
 use std::sync::Arc;
 
 use super::crash::{Crash, is_stack_line};
-use super::pattern::Match;
+use super::pattern::MessageMatch;
 use super::starter::{fatal_message, unit_message};
-use crate::base::causes::{CauseId, Group};
-use crate::base::excerpt::{Excerpt, Origin};
+use crate::base::causes::{CauseGroup, CauseId};
+use crate::base::excerpt::{Excerpt, TextOrigin};
 use crate::deployment::server_log::Time;
-use crate::deployment::server_log::collect::collector::{Collector, Stream};
-use crate::deployment::server_log::collect::fact::{Exit, ExitSource, Fact};
+use crate::deployment::server_log::collect::collector::{LogCollector, LogStream};
+use crate::deployment::server_log::collect::fact::{ExitSource, LogFact, LoggedExit};
 use crate::deployment::server_log::collect::requests::Rate;
-use crate::deployment::server_log::parse::call::Call;
-use crate::deployment::server_log::parse::lines::{Line, for_each_line};
-use crate::deployment::server_log::parse::record::{Format, Level, Record};
-use crate::deployment::server_log::parse::wrapper::{Content, Prefix, Unwrapper};
-use crate::deployment::server_log::report::Span;
+use crate::deployment::server_log::parse::call::LoggedCall;
+use crate::deployment::server_log::parse::lines::{RawLine, for_each_line};
+use crate::deployment::server_log::parse::record::{LogRecord, RecordFormat, RecordLevel};
+use crate::deployment::server_log::parse::wrapper::{LineContent, LinePrefix, Unwrapper};
+use crate::deployment::server_log::report::LogSpan;
 use crate::deployment::server_log::time::Stamp;
 
 /// The most prefixes that are told apart in a file. The member of any others is unknown.
@@ -35,13 +35,16 @@ impl Clock {
         let mut anchor = None;
         let mut unwrapper = Unwrapper::default();
         for line in head.split(|byte| *byte == b'\n') {
-            unwrapper.line(Line::Text(&String::from_utf8_lossy(line)), &mut |prefix, content| {
-                if let Content::Record(record) = content
-                    && record.has_server_caller()
-                {
-                    anchor = anchor.or(record.time.map(|time| (time, prefix.stamp)));
-                }
-            });
+            unwrapper.line(
+                RawLine::Text(&String::from_utf8_lossy(line)),
+                &mut |prefix, content| {
+                    if let LineContent::Record(record) = content
+                        && record.has_server_caller()
+                    {
+                        anchor = anchor.or(record.time.map(|time| (time, prefix.stamp)));
+                    }
+                },
+            );
             if anchor.is_some() {
                 break;
             }
@@ -60,12 +63,12 @@ impl Clock {
         from.zip(to).map_or(time, |(from, to)| Time(time.0 + to.0 - from.0))
     }
 
-    fn time_of(&mut self, record: &Record<'_>, stamp: Option<Stamp>, now: Time) -> Time {
+    fn time_of(&mut self, record: &LogRecord<'_>, stamp: Option<Stamp>, now: Time) -> Time {
         let time = match (record.time, record.format, self.anchor) {
             (None, ..) => return self.estimate(stamp, now),
             // The earlier lines may have been given another year, and the order must hold.
-            (_, Format::Raft, None) if stamp.is_some() => return self.estimate(stamp, now),
-            (Some(time), Format::Raft, Some((last, _))) if last.is_in_second_of(time) => last,
+            (_, RecordFormat::Raft, None) if stamp.is_some() => return self.estimate(stamp, now),
+            (Some(time), RecordFormat::Raft, Some((last, _))) if last.is_in_second_of(time) => last,
             (Some(time), ..) => time,
         };
         self.anchor = Some((time, stamp));
@@ -77,7 +80,7 @@ impl Clock {
 struct Program {
     source: String,
     name: String,
-    stream: Stream,
+    stream: LogStream,
     clock: Clock,
     request_rate: Rate,
     /// The number of the latest line of etcd.
@@ -90,7 +93,7 @@ struct Program {
 }
 
 impl Program {
-    fn finish_crash(&mut self, collector: &mut Collector) {
+    fn finish_crash(&mut self, collector: &mut LogCollector) {
         let Some((crash, follows_etcd)) = self.crash.take() else { return };
         if self.name != "etcd" && !crash.is_etcds(follows_etcd, !self.source.is_empty()) {
             collector.lines.other += crash.lines;
@@ -98,13 +101,13 @@ impl Program {
         }
         collector.lines.etcd += crash.lines;
         let source = if crash.is_panic() { ExitSource::Panic } else { ExitSource::Startup };
-        let exit = Exit { kind: crash.kind(), source, detail: crash.text };
-        collector.end(&mut self.stream, Fact::Exit(exit), crash.span.first, crash.span.line);
+        let exit = LoggedExit { kind: crash.kind(), source, detail: crash.text };
+        collector.end(&mut self.stream, LogFact::Exit(exit), crash.span.first, crash.span.line);
     }
 }
 
 struct Scanner<'c> {
-    collector: &'c mut Collector,
+    collector: &'c mut LogCollector,
     file: Arc<str>,
     first_clock: Clock,
     programs: Vec<Program>,
@@ -115,7 +118,7 @@ pub(crate) fn scan(
     file: &str,
     head: &[u8],
     input: impl BufRead,
-    collector: &mut Collector,
+    collector: &mut LogCollector,
 ) -> io::Result<()> {
     let terminator = if !head.contains(&b'\n') && head.contains(&b'\r') { b'\r' } else { b'\n' };
     let first_clock = Clock::of_head(head);
@@ -140,18 +143,18 @@ pub(crate) fn scan(
 }
 
 impl Scanner<'_> {
-    fn visit(&mut self, prefix: Prefix<'_>, content: Content<'_>) {
+    fn visit(&mut self, prefix: LinePrefix<'_>, content: LineContent<'_>) {
         let is_counted = match content {
-            Content::Record(record) => self.record(prefix, &record),
-            Content::Text(text) => {
+            LineContent::Record(record) => self.record(prefix, &record),
+            LineContent::Text(text) => {
                 let (prefix, text) = self.split_source(prefix, text);
                 self.text(prefix, text.trim())
             }
-            Content::Markup => {
+            LineContent::Markup => {
                 self.collector.lines.other += 1;
                 return;
             }
-            Content::TooLong => {
+            LineContent::TooLong => {
                 self.collector.lines.too_long += 1;
                 return;
             }
@@ -168,7 +171,7 @@ impl Scanner<'_> {
     }
 
     /// A line without a header does not show where an unknown prefix ends, but earlier lines do.
-    fn split_source<'a>(&self, prefix: Prefix<'a>, text: &'a str) -> (Prefix<'a>, &'a str) {
+    fn split_source<'a>(&self, prefix: LinePrefix<'a>, text: &'a str) -> (LinePrefix<'a>, &'a str) {
         if !prefix.source.is_empty() {
             return (prefix, text);
         }
@@ -176,24 +179,25 @@ impl Scanner<'_> {
         let mut known = self.programs.iter().filter(|program| !program.source.is_empty());
         let split = known.find_map(|program| {
             let rest = line.strip_prefix(&program.source)?.strip_prefix([' ', ':', ']'])?;
-            Some((Prefix { source: &line[..program.source.len()], ..prefix }, rest))
+            Some((LinePrefix { source: &line[..program.source.len()], ..prefix }, rest))
         });
         split.unwrap_or((prefix, text))
     }
 
-    fn find(&self, prefix: Prefix<'_>) -> Option<usize> {
+    fn find(&self, prefix: LinePrefix<'_>) -> Option<usize> {
         let is_same = |a: &str, b: &str| a.bytes().eq(b.bytes());
         self.programs.iter().position(|known| {
             is_same(&known.source, prefix.source) && is_same(&known.name, prefix.program)
         })
     }
 
-    fn find_or_add(&mut self, prefix: Prefix<'_>) -> usize {
+    fn find_or_add(&mut self, prefix: LinePrefix<'_>) -> usize {
         if let Some(index) = self.find(prefix) {
             return index;
         }
         let is_full = self.programs.len() >= MAX_PROGRAMS;
-        let prefix = if is_full { Prefix { source: "", program: "", ..prefix } } else { prefix };
+        let prefix =
+            if is_full { LinePrefix { source: "", program: "", ..prefix } } else { prefix };
         let index = self.find(prefix).unwrap_or_else(|| {
             self.programs.push(Program {
                 source: prefix.source.to_owned(),
@@ -215,8 +219,8 @@ impl Scanner<'_> {
     }
 
     /// Returns whether the record is etcd's.
-    fn record(&mut self, prefix: Prefix<'_>, record: &Record<'_>) -> bool {
-        if self.collector.requests.is_some() && Call::is_in(record) {
+    fn record(&mut self, prefix: LinePrefix<'_>, record: &LogRecord<'_>) -> bool {
+        if self.collector.requests.is_some() && LoggedCall::is_in(record) {
             self.request(prefix, record);
             return true;
         }
@@ -225,12 +229,12 @@ impl Scanner<'_> {
             self.collector.writers.parts[self.programs[index].stream.cursor.part].is_proxy = true;
             return false;
         }
-        let known = Match::find(record);
+        let known = MessageMatch::find(record);
         let is_etcds = self.is_from_etcd(prefix, record, known.as_ref());
         if is_etcds {
             let index = self.find_or_add(prefix);
             let program = &mut self.programs[index];
-            if program.crash.is_some() && (record.format != Format::Bare || known.is_some()) {
+            if program.crash.is_some() && (record.format != RecordFormat::Bare || known.is_some()) {
                 program.finish_crash(self.collector);
             }
             program.follows_etcd = true;
@@ -241,8 +245,9 @@ impl Scanner<'_> {
             let is_yearless = matches!(prefix.stamp, Some(Stamp::Yearless { .. }));
             self.collector.lacks_year |= is_yearless && program.clock.anchor.is_none();
             self.collector.record(&mut program.stream, record, known.as_ref(), time, prefix.line);
-        } else if record.level != Level::Info {
-            let span = || Span::at(record.time.unwrap_or(Time::UNKNOWN), &self.file, prefix.line);
+        } else if record.level != RecordLevel::Info {
+            let span =
+                || LogSpan::at(record.time.unwrap_or(Time::UNKNOWN), &self.file, prefix.line);
             self.collector.starters.foreign_record(prefix.source, record.fields.0, &span);
         }
         is_etcds
@@ -251,11 +256,11 @@ impl Scanner<'_> {
     /// `known` is the known message that the record matches.
     fn is_from_etcd(
         &self,
-        prefix: Prefix<'_>,
-        record: &Record<'_>,
-        known: Option<&Match<'_>>,
+        prefix: LinePrefix<'_>,
+        record: &LogRecord<'_>,
+        known: Option<&MessageMatch<'_>>,
     ) -> bool {
-        let is_bare = record.format == Format::Bare;
+        let is_bare = record.format == RecordFormat::Bare;
         if is_bare && !prefix.program.is_empty() {
             return prefix.program == "etcd";
         }
@@ -266,21 +271,21 @@ impl Scanner<'_> {
         }
         if is_bare {
             return record.message.starts_with("etcd Version:")
-                || CauseId::of_exit(record.message).is_in(Group::Data)
+                || CauseId::of_exit(record.message).is_in(CauseGroup::Data)
                 || self.find(prefix).is_some_and(|index| self.programs[index].stream.is_bare);
         }
         // `ekd` logs a flag error without a caller.
         if record.caller.is_empty() { record.time.is_some() } else { record.has_server_caller() }
     }
 
-    fn request(&mut self, prefix: Prefix<'_>, record: &Record<'_>) {
+    fn request(&mut self, prefix: LinePrefix<'_>, record: &LogRecord<'_>) {
         let index = self.find_or_add(prefix);
         let program = &mut self.programs[index];
         let options = self.collector.options;
         let time = program.clock.time_of(record, prefix.stamp, options.now);
         let is_sampled = program.request_rate.reaches_limit(record, time);
         self.collector.lines.etcd += 1;
-        self.collector.lacks_zone |= record.format == Format::Capnslog;
+        self.collector.lacks_zone |= record.format == RecordFormat::Capnslog;
         if options.contains(time)
             && let Some(requests) = &mut self.collector.requests
         {
@@ -289,7 +294,7 @@ impl Scanner<'_> {
     }
 
     /// Reads a line without a header. Returns whether it needs no counting as another program's.
-    fn text(&mut self, prefix: Prefix<'_>, text: &str) -> bool {
+    fn text(&mut self, prefix: LinePrefix<'_>, text: &str) -> bool {
         if text.is_empty() || self.continues_trace(prefix, text) {
             return true;
         }
@@ -298,24 +303,24 @@ impl Scanner<'_> {
             let program = &mut self.programs[index];
             program.finish_crash(self.collector);
             let time = program.clock.estimate(prefix.stamp, self.collector.options.now);
-            let crash = Crash::new(text, Span::at(time, &self.file, prefix.line));
+            let crash = Crash::new(text, LogSpan::at(time, &self.file, prefix.line));
             program.line = prefix.line;
             program.crash = Some((crash, program.follows_etcd));
             return true;
         }
         if let Some((program, message)) = unit_message(prefix, text) {
-            self.unit_end(Prefix { program, ..prefix }, message);
+            self.unit_end(LinePrefix { program, ..prefix }, message);
         } else if let Some(message) = fatal_message(text) {
             self.embedder_exit(prefix, &message);
         }
-        let is_etcds = self.record(prefix, &Record { message: text, ..Record::default() });
+        let is_etcds = self.record(prefix, &LogRecord { message: text, ..LogRecord::default() });
         // In a journal, a start script can have etcd's name.
         if !is_etcds || prefix.program == "etcd" {
             let now = self.collector.options.now;
             let span = || {
                 let program = self.programs.iter().find(|known| known.source == prefix.source);
                 let clock = program.map_or(self.first_clock, |program| program.clock);
-                Span::at(clock.estimate(prefix.stamp, now), &self.file, prefix.line)
+                LogSpan::at(clock.estimate(prefix.stamp, now), &self.file, prefix.line)
             };
             self.collector.starters.line(prefix, text, &span);
         }
@@ -323,25 +328,26 @@ impl Scanner<'_> {
     }
 
     /// An embedded etcd returns its error, and the program around it logs that.
-    fn embedder_exit(&mut self, prefix: Prefix<'_>, message: &str) {
+    fn embedder_exit(&mut self, prefix: LinePrefix<'_>, message: &str) {
         let Some(program) = self.find(prefix).map(|index| &mut self.programs[index]) else {
             return;
         };
         if program.stream.is_embedded || program.has_records && !program.name.is_empty() {
             let kind = CauseId::of_exit(message);
-            let detail = Excerpt::new(message, Origin::Unknown);
-            let exit = Fact::Exit(Exit { kind, source: ExitSource::Starter, detail });
+            let detail = Excerpt::new(message, TextOrigin::Unknown);
+            let exit = LogFact::Exit(LoggedExit { kind, source: ExitSource::Starter, detail });
             let time = program.clock.estimate(prefix.stamp, self.collector.options.now);
             program.line = prefix.line;
             self.collector.end(&mut program.stream, exit, time, prefix.line);
         }
     }
 
-    fn continues_trace(&mut self, prefix: Prefix<'_>, text: &str) -> bool {
+    fn continues_trace(&mut self, prefix: LinePrefix<'_>, text: &str) -> bool {
         let Some(index) = self.find(prefix) else { return false };
         let program = &mut self.programs[index];
         if let Some((crash, _)) = &mut program.crash {
-            let is_message = Match::find(&Record { message: text, ..Record::default() }).is_some();
+            let is_message =
+                MessageMatch::find(&LogRecord { message: text, ..LogRecord::default() }).is_some();
             return !is_message && crash.take(text);
         }
         // The console format prints a stack trace after an error.
@@ -353,25 +359,25 @@ impl Scanner<'_> {
     }
 
     /// systemd reports exits that etcd cannot, such as one by SIGKILL.
-    fn unit_end(&mut self, prefix: Prefix<'_>, message: &str) {
+    fn unit_end(&mut self, prefix: LinePrefix<'_>, message: &str) {
         let Some(program) = self.find(prefix).map(|index| &mut self.programs[index]) else {
             return;
         };
         let time = program.clock.estimate(prefix.stamp, self.collector.options.now);
         // An embedded etcd does not always log its stop.
         if matches!(message, "Deactivated successfully." | "Succeeded.") && program.has_records {
-            self.collector.end(&mut program.stream, Fact::Closing, time, prefix.line);
+            self.collector.end(&mut program.stream, LogFact::Closing, time, prefix.line);
         } else if let Some((_, status)) = message.split_once("ain process exited, ")
             && !status.contains("status=0/")
         {
             program.finish_crash(self.collector);
             let is_killed = status.contains("code=killed");
             let kind = if is_killed { CauseId::Killed } else { CauseId::UnknownFatal };
-            let detail = Excerpt::new(&format!("systemd reported {status}"), Origin::Known);
-            let exit = Exit { kind, source: ExitSource::Systemd, detail };
+            let detail = Excerpt::new(&format!("systemd reported {status}"), TextOrigin::Known);
+            let exit = LoggedExit { kind, source: ExitSource::Systemd, detail };
             // A fatal error of 3.4 has no level here, but it is the last line before the exit.
             let line = if is_killed { prefix.line } else { program.line };
-            self.collector.end(&mut program.stream, Fact::Exit(exit), time, line);
+            self.collector.end(&mut program.stream, LogFact::Exit(exit), time, line);
         }
     }
 }

@@ -8,12 +8,12 @@ use std::sync::LazyLock;
 
 use regex::Regex;
 
-use crate::base::excerpt::{Excerpt, Origin, clip};
+use crate::base::excerpt::{Excerpt, TextOrigin, clip};
 use crate::deployment::server_log::attribute::writers::file_family;
-use crate::deployment::server_log::parse::fields::Value;
-use crate::deployment::server_log::parse::wrapper::{Prefix, logrus_message};
-use crate::deployment::server_log::report::{Span, StarterError};
-use crate::deployment::server_log::{Options, Time};
+use crate::deployment::server_log::parse::fields::FieldValue;
+use crate::deployment::server_log::parse::wrapper::{LinePrefix, logrus_message};
+use crate::deployment::server_log::report::{LogSpan, StarterError};
+use crate::deployment::server_log::{LogTimeRange, Time};
 
 /// A program that writes more lines after an error has survived it.
 const MAX_LATER_LINES: u64 = 100;
@@ -50,7 +50,7 @@ pub(crate) fn fatal_message(text: &str) -> Option<String> {
     let message = match text.as_bytes() {
         [b'F', b'0' | b'1', _, _, _, b' ', ..] => text.split_once("] ")?.1.into(),
         [b'F', b'A', b'T', b'A', b'[', ..] => text.split_once("] ")?.1.into(),
-        [b't', ..] if text.contains(" level=fatal ") => Value(logrus_message(text)?.0).text(),
+        [b't', ..] if text.contains(" level=fatal ") => FieldValue(logrus_message(text)?.0).text(),
         _ => return None,
     };
     // k3s ends a requested stop with this error.
@@ -59,7 +59,7 @@ pub(crate) fn fatal_message(text: &str) -> Option<String> {
 
 /// Splits a line of systemd about a unit that runs etcd into that unit's program and the message.
 pub(crate) fn unit_message<'a>(
-    prefix: Prefix<'_>,
+    prefix: LinePrefix<'_>,
     text: &'a str,
 ) -> Option<(&'static str, &'a str)> {
     if prefix.program != "systemd" && !prefix.program.starts_with('(') {
@@ -90,7 +90,7 @@ struct Source {
     is_retried: bool,
     /// The lines are from a program that is known to start etcd.
     runs_etcd: bool,
-    client_errors: Option<Span>,
+    client_errors: Option<LogSpan>,
 }
 
 #[derive(Debug, Default)]
@@ -103,7 +103,7 @@ pub(crate) struct Starters {
     unrelated: Vec<RawError>,
     /// When etcd was last ready, by the family of the file and the prefix.
     ready: BTreeMap<(String, String), Time>,
-    pub(crate) client_errors: Option<Span>,
+    pub(crate) client_errors: Option<LogSpan>,
 }
 
 impl Starters {
@@ -130,7 +130,7 @@ impl Starters {
     }
 
     /// Reads a line that has no header of etcd.
-    pub(crate) fn line(&mut self, prefix: Prefix<'_>, text: &str, span: &dyn Fn() -> Span) {
+    pub(crate) fn line(&mut self, prefix: LinePrefix<'_>, text: &str, span: &dyn Fn() -> LogSpan) {
         if !self.sources.contains_key(prefix.source) && self.sources.len() < MAX_SOURCES {
             self.sources.insert(prefix.source.to_owned(), Source::default());
         }
@@ -182,7 +182,12 @@ impl Starters {
     }
 
     /// Reads the error of a structured record of another program.
-    pub(crate) fn foreign_record(&mut self, source: &str, fields: &str, span: &dyn Fn() -> Span) {
+    pub(crate) fn foreign_record(
+        &mut self,
+        source: &str,
+        fields: &str,
+        span: &dyn Fn() -> LogSpan,
+    ) {
         if CLIENT.is_match(fields) && self.sources.len() < MAX_SOURCES {
             add(&mut self.sources.entry(source.to_owned()).or_default().client_errors, span());
         }
@@ -206,7 +211,7 @@ impl Starters {
     /// Returns the last error of each log. `is_named` says whether the user asked for a file.
     pub(crate) fn finish(
         self,
-        options: Options,
+        options: LogTimeRange,
         is_named: impl Fn(&str) -> bool,
     ) -> Vec<StarterError> {
         let mut errors = self.errors;
@@ -226,7 +231,7 @@ impl Starters {
             }
         }
         let redacted = |RawError { source, program, text, is_status, span }| {
-            let text = Excerpt::new(&text, Origin::Unknown);
+            let text = Excerpt::new(&text, TextOrigin::Unknown);
             StarterError { source, program, text, is_status, span }
         };
         latest.into_values().map(redacted).collect()
@@ -275,7 +280,7 @@ fn is_named_after_etcd(file: &str, source: &str) -> bool {
         && (!source.is_empty() || file.contains(".log"))
 }
 
-fn add(total: &mut Option<Span>, span: Span) {
+fn add(total: &mut Option<LogSpan>, span: LogSpan) {
     match total {
         Some(total) => total.merge(&span),
         None => *total = Some(span),

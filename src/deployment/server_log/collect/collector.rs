@@ -5,30 +5,35 @@ use std::sync::Arc;
 
 use super::copies::Copies;
 use super::fact::{
-    Exit, ExitSource, Fact, Proof, Sighting, StartStep, Subject, Symptom, add_address, host_of,
+    ExitSource, LogFact, LoggedExit, ProblemSubject, Proof, Sighting, StartStep, Symptom,
+    add_address, host_of,
 };
 use super::marks::{Marks, Place};
-use super::requests::Requests;
+use super::requests::RequestCollector;
 use super::slow::Slow;
 use super::warnings::Warnings;
 use crate::base::causes::CauseId;
-use crate::base::excerpt::{Excerpt, Origin, truncate};
+use crate::base::excerpt::{Excerpt, TextOrigin, truncate};
 use crate::deployment::server_log::attribute::identity;
-use crate::deployment::server_log::attribute::writers::{Cursor, Writers};
-use crate::deployment::server_log::classify::messages::{Meaning, NO_CERTIFICATE, harmless_name};
-use crate::deployment::server_log::classify::pattern::Match;
+use crate::deployment::server_log::attribute::writers::{StreamCursor, Writers};
+use crate::deployment::server_log::classify::messages::{
+    MessageMeaning, NO_CERTIFICATE, harmless_name,
+};
+use crate::deployment::server_log::classify::pattern::MessageMatch;
 use crate::deployment::server_log::classify::starter::Starters;
-use crate::deployment::server_log::history::settings::Logged;
-use crate::deployment::server_log::parse::fields::Value;
-use crate::deployment::server_log::parse::record::{Format, Level, Record, with_cause};
+use crate::deployment::server_log::history::settings::LoggedSettings;
+use crate::deployment::server_log::parse::fields::FieldValue;
+use crate::deployment::server_log::parse::record::{
+    LogRecord, RecordFormat, RecordLevel, with_cause,
+};
 use crate::deployment::server_log::report::{EventKind, Lines};
-use crate::deployment::server_log::{Options, Time};
+use crate::deployment::server_log::{LogTimeRange, Time};
 
 /// The state of one program's lines in one file.
 #[derive(Debug)]
-pub(crate) struct Stream {
+pub(crate) struct LogStream {
     file: Arc<str>,
-    pub(crate) cursor: Cursor,
+    pub(crate) cursor: StreamCursor,
     /// Its latest start was inside k3s or RKE2.
     pub(crate) is_embedded: bool,
     /// Its latest start had no header.
@@ -39,20 +44,20 @@ pub(crate) struct Stream {
     has_worked: bool,
 }
 
-impl Stream {
+impl LogStream {
     fn place(&self, time: Time, line: u64) -> Place<'_> {
         Place { writer: self.cursor.writer, part: self.cursor.part, time, file: &self.file, line }
     }
 }
 
 #[derive(Debug)]
-pub(crate) struct Collector {
-    pub(crate) options: Options,
+pub(crate) struct LogCollector {
+    pub(crate) options: LogTimeRange,
     pub(crate) writers: Writers,
     pub(crate) marks: Marks,
     pub(crate) slow: Slow,
     /// If present, this takes all `request stats` records.
-    pub(crate) requests: Option<Requests>,
+    pub(crate) requests: Option<RequestCollector>,
     pub(crate) copies: Copies,
     pub(crate) warnings: Warnings,
     pub(crate) starters: Starters,
@@ -63,8 +68,8 @@ pub(crate) struct Collector {
     pub(crate) lacks_year: bool,
 }
 
-impl Collector {
-    pub(crate) fn new(options: Options) -> Self {
+impl LogCollector {
+    pub(crate) fn new(options: LogTimeRange) -> Self {
         Self {
             options,
             writers: Writers::default(),
@@ -81,9 +86,9 @@ impl Collector {
         }
     }
 
-    pub(crate) fn open_stream(&mut self, file: &Arc<str>, source: &str) -> Stream {
+    pub(crate) fn open_stream(&mut self, file: &Arc<str>, source: &str) -> LogStream {
         let cursor = self.writers.open(file, source);
-        Stream {
+        LogStream {
             file: file.clone(),
             cursor,
             is_embedded: false,
@@ -94,7 +99,7 @@ impl Collector {
     }
 
     /// Takes an exit or a stop that is not one of etcd's records.
-    pub(crate) fn end(&mut self, stream: &mut Stream, fact: Fact, time: Time, line: u64) {
+    pub(crate) fn end(&mut self, stream: &mut LogStream, fact: LogFact, time: Time, line: u64) {
         stream.cursor.has_exited = true;
         stream.cursor.starting_since = None;
         self.writers.saw(stream.cursor.writer, time);
@@ -103,9 +108,9 @@ impl Collector {
 
     pub(crate) fn record(
         &mut self,
-        stream: &mut Stream,
-        record: &Record<'_>,
-        known: Option<&Match<'_>>,
+        stream: &mut LogStream,
+        record: &LogRecord<'_>,
+        known: Option<&MessageMatch<'_>>,
         time: Time,
         line: u64,
     ) {
@@ -115,24 +120,25 @@ impl Collector {
         if is_cut {
             self.lines.cut += 1;
         }
-        self.lacks_zone |= matches!(record.format, Format::Capnslog | Format::Raft);
-        let known = known.filter(|known| known.meaning != Meaning::Name || stream.awaits_name);
+        self.lacks_zone |= matches!(record.format, RecordFormat::Capnslog | RecordFormat::Raft);
+        let known =
+            known.filter(|known| known.meaning != MessageMeaning::Name || stream.awaits_name);
         let meaning = known.map(|known| known.meaning);
         let writer = self.identify(stream, record, known, time);
-        if matches!(meaning, Some(Meaning::Routine | Meaning::SlowApply))
+        if matches!(meaning, Some(MessageMeaning::Routine | MessageMeaning::SlowApply))
             && stream.cursor.is_restarting.is_none()
             && !stream.has_worked
         {
             stream.has_worked = true;
-            self.marks.push(Place { writer, ..stream.place(time, line) }, Fact::Working);
+            self.marks.push(Place { writer, ..stream.place(time, line) }, LogFact::Working);
         }
         let exit = match meaning {
-            Some(Meaning::Exit(source)) => Some(source),
-            _ => (record.level == Level::Fatal).then_some(ExitSource::Record),
+            Some(MessageMeaning::Exit(source)) => Some(source),
+            _ => (record.level == RecordLevel::Fatal).then_some(ExitSource::Record),
         };
         let is_routine = match meaning {
-            Some(meaning) => matches!(meaning, Meaning::Nothing | Meaning::Routine),
-            None => record.level == Level::Info,
+            Some(meaning) => matches!(meaning, MessageMeaning::Nothing | MessageMeaning::Routine),
+            None => record.level == RecordLevel::Info,
         };
         if is_routine && exit.is_none() {
             return;
@@ -145,7 +151,7 @@ impl Collector {
         let counted =
             Place { writer: self.copies.check(&mut self.writers, writer, record, time), ..place };
         if let Some(source) = exit {
-            return self.marks.push(counted, Fact::Exit(exit_of(record, source)));
+            return self.marks.push(counted, LogFact::Exit(exit_of(record, source)));
         }
         let is_selected = self.options.contains(time);
         let mut has_rule = false;
@@ -164,14 +170,14 @@ impl Collector {
             return;
         }
         match (meaning, stream.cursor.is_restarting) {
-            (Some(Meaning::HarmlessInRestart(_)), None) => {
+            (Some(MessageMeaning::HarmlessInRestart(_)), None) => {
                 self.warnings.add_provisional(counted, record);
             }
             _ => self.unknown(counted, record),
         }
     }
 
-    fn count_harmless(&mut self, place: Place<'_>, record: &Record<'_>, name: &'static str) {
+    fn count_harmless(&mut self, place: Place<'_>, record: &LogRecord<'_>, name: &'static str) {
         *self.harmless.entry((place.writer, name)).or_default() += 1;
         // An excerpt that was read earlier may lack the stop that explains this record.
         if let Some(writer) = self.writers.writers[place.writer].copy_of
@@ -184,9 +190,9 @@ impl Collector {
     /// Returns the writer of the record.
     fn identify(
         &mut self,
-        stream: &mut Stream,
-        record: &Record<'_>,
-        known: Option<&Match<'_>>,
+        stream: &mut LogStream,
+        record: &LogRecord<'_>,
+        known: Option<&MessageMatch<'_>>,
         time: Time,
     ) -> usize {
         let cursor = &mut stream.cursor;
@@ -196,12 +202,13 @@ impl Collector {
         let claim = identity::read(record, known, &mut self.writers);
         match known.map(|known| known.meaning) {
             Some(
-                meaning @ (Meaning::Start(StartStep::Process | StartStep::Server) | Meaning::Name),
+                meaning @ (MessageMeaning::Start(StartStep::Process | StartStep::Server)
+                | MessageMeaning::Name),
             ) => {
                 let previous = cursor.writer;
                 self.writers.start(cursor, &claim, time);
-                if meaning == Meaning::Start(StartStep::Process) {
-                    stream.is_bare = record.format == Format::Bare;
+                if meaning == MessageMeaning::Start(StartStep::Process) {
+                    stream.is_bare = record.format == RecordFormat::Bare;
                 } else if stream.awaits_name {
                     self.marks.reassign_start(previous, cursor.writer);
                 }
@@ -209,12 +216,12 @@ impl Collector {
                 cursor.is_restarting = Some(true);
                 stream.is_embedded = record.fields.0.contains("/server/db/etcd");
             }
-            Some(Meaning::Ready) => {
+            Some(MessageMeaning::Ready) => {
                 cursor.starting_since = None;
                 cursor.is_restarting = Some(false);
                 self.starters.ready(self.writers.parts[cursor.part].origin.log(), time);
             }
-            Some(Meaning::Signal | Meaning::Closing) => {
+            Some(MessageMeaning::Signal | MessageMeaning::Closing) => {
                 cursor.starting_since = None;
                 cursor.is_restarting = Some(true);
             }
@@ -233,29 +240,31 @@ impl Collector {
     fn add_facts(
         &mut self,
         place: Place<'_>,
-        record: &Record<'_>,
-        known: &Match<'_>,
+        record: &LogRecord<'_>,
+        known: &MessageMatch<'_>,
         is_harmless: bool,
     ) {
         match fact_of(record, known) {
-            Some(Fact::Start { .. }) if is_harmless => self.marks.push(place, Fact::ThrowawayStart),
+            Some(LogFact::Start { .. }) if is_harmless => {
+                self.marks.push(place, LogFact::ThrowawayStart)
+            }
             Some(fact) => self.marks.push(place, fact),
             None => {}
         }
-        if matches!(known.meaning, Meaning::Start(_) | Meaning::Setting)
-            && let Some(settings) = Logged::read(known)
+        if matches!(known.meaning, MessageMeaning::Start(_) | MessageMeaning::Setting)
+            && let Some(settings) = LoggedSettings::read(known)
         {
-            self.marks.push(place, Fact::Settings(settings));
+            self.marks.push(place, LogFact::Settings(settings));
         }
     }
 
-    fn unknown(&mut self, place: Place<'_>, record: &Record<'_>) {
-        if record.level != Level::Error {
+    fn unknown(&mut self, place: Place<'_>, record: &LogRecord<'_>) {
+        if record.level != RecordLevel::Error {
             return self.warnings.add(place, record);
         }
-        let subject = Subject::new(CauseId::UnknownError, None).with_error(record.message);
+        let subject = ProblemSubject::new(CauseId::UnknownError, None).with_error(record.message);
         self.marks.symptom(place, subject, Proof::Direct).detail.get_or_insert_with(|| {
-            let cause = Excerpt::new(&record.cause(), Origin::Unknown);
+            let cause = Excerpt::new(&record.cause(), TextOrigin::Unknown);
             record.format.quote(&record.text()).with_cause(&cause)
         });
     }
@@ -264,55 +273,59 @@ impl Collector {
     fn count(
         &mut self,
         place: Place<'_>,
-        record: &Record<'_>,
-        known: &Match<'_>,
+        record: &LogRecord<'_>,
+        known: &MessageMatch<'_>,
         is_cut: bool,
     ) -> bool {
-        if matches!(known.meaning, Meaning::Alarm(_))
+        if matches!(known.meaning, MessageMeaning::Alarm(_))
             && let Some(user) = denied_writer(known)
         {
             self.denied(place, CauseId::DeniedWrite, user);
             return true;
         }
         let mut plain =
-            |kind, proof| _ = self.marks.symptom(place, Subject::new(kind, None), proof);
+            |kind, proof| _ = self.marks.symptom(place, ProblemSubject::new(kind, None), proof);
         match known.meaning {
-            Meaning::SlowApply => self.slow.apply(place, known, is_cut),
-            Meaning::SlowCall => self.slow.call(place, known),
-            Meaning::Trace => self.slow.trace(place, known),
-            Meaning::ReadRetry => self.slow.read_retry(place),
+            MessageMeaning::SlowApply => self.slow.apply(place, known, is_cut),
+            MessageMeaning::SlowCall => self.slow.call(place, known),
+            MessageMeaning::Trace => self.slow.trace(place, known),
+            MessageMeaning::ReadRetry => self.slow.read_retry(place),
             // A failure is also listed with its error.
-            Meaning::DefragEnd => return record.level == Level::Info,
-            Meaning::Symptom(kind, proof) => plain(kind, proof),
-            Meaning::Campaign => plain(CauseId::NoLeader, Proof::IfLasting),
-            Meaning::MissingUser => {
+            MessageMeaning::DefragEnd => return record.level == RecordLevel::Info,
+            MessageMeaning::Symptom(kind, proof) => plain(kind, proof),
+            MessageMeaning::Campaign => plain(CauseId::NoLeader, Proof::IfLasting),
+            MessageMeaning::MissingUser => {
                 self.denied(place, CauseId::UnknownUser, known.get(["user-name"])[0]);
             }
-            Meaning::Alarm(field) => match CauseId::of_alarm(known.get([field])[0].0) {
+            MessageMeaning::Alarm(field) => match CauseId::of_alarm(known.get([field])[0].0) {
                 Some(kind) => plain(kind, Proof::Direct),
                 // etcd 3.4 puts the request before the error, where redaction would hide both.
-                None if record.format != Format::Zap
+                None if record.format != RecordFormat::Zap
                     && field == "error"
                     && self.options.contains(place.time) =>
                 {
                     let message = &with_cause("failed to apply request", known.get([field])[0].0);
-                    self.warnings.add(place, &Record { message, ..Record::default() });
+                    self.warnings.add(place, &LogRecord { message, ..LogRecord::default() });
                 }
-                None => return record.level == Level::Info,
+                None => return record.level == RecordLevel::Info,
             },
             // Only the history shows whether this is an eviction, so it is a warning too.
-            Meaning::RemovedPeer => {
+            MessageMeaning::RemovedPeer => {
                 let peer = known.get(["remote-peer-id-from"])[0].id();
-                self.marks.symptom(place, Subject::new(CauseId::Eviction, peer), Proof::Direct);
+                self.marks.symptom(
+                    place,
+                    ProblemSubject::new(CauseId::Eviction, peer),
+                    Proof::Direct,
+                );
                 return false;
             }
-            Meaning::Delay(kind, field) => {
+            MessageMeaning::Delay(kind, field) => {
                 let [delay, peer, interval] =
                     known.get([field, "remote-peer-id", "heartbeat-interval"]);
                 // etcd logs by how much the gap between two heartbeats exceeded two intervals.
                 let allowed = interval.duration().unwrap_or_default().saturating_mul(2);
                 let symptom =
-                    self.marks.symptom(place, Subject::new(kind, peer.id()), Proof::Direct);
+                    self.marks.symptom(place, ProblemSubject::new(kind, peer.id()), Proof::Direct);
                 symptom.longest = symptom
                     .longest
                     .max(delay.duration().map(|excess| excess.saturating_add(allowed)));
@@ -320,11 +333,11 @@ impl Collector {
                     self.slow.sync(place);
                 }
             }
-            Meaning::PeerError(field, proof) => {
+            MessageMeaning::PeerError(field, proof) => {
                 let [peer, error, url] = known.get([field, "error", "address"]);
                 self.writers.add_address([peer, url]);
                 let subject = match CauseId::of_tls(error.0) {
-                    Some(kind) => Subject::new(kind, peer.id()),
+                    Some(kind) => ProblemSubject::new(kind, peer.id()),
                     // The member closed the stream itself.
                     None if error.0.contains("context canceled") => return true,
                     // Other records report these.
@@ -333,46 +346,49 @@ impl Collector {
                     {
                         return true;
                     }
-                    None => Subject::new(CauseId::UnreachablePeer, peer.id()),
+                    None => ProblemSubject::new(CauseId::UnreachablePeer, peer.id()),
                 };
                 // A peer gives this answer for a moment while it starts or stops.
                 let is_brief = error.0.contains("failed to find local node");
                 let proof = if is_brief { Proof::IfLasting } else { proof };
                 describe(self.marks.symptom(place, subject, proof), error);
             }
-            Meaning::Mismatch => self.mismatch(place, known),
-            Meaning::HarmlessInRestart(_) => return false,
-            Meaning::Rejected => self.rejected(place, record, known),
+            MessageMeaning::Mismatch => self.mismatch(place, known),
+            MessageMeaning::HarmlessInRestart(_) => return false,
+            MessageMeaning::Rejected => self.rejected(place, record, known),
             _ => {}
         }
         true
     }
 
-    fn mismatch(&mut self, place: Place<'_>, known: &Match<'_>) {
-        let subject = Subject::new(CauseId::ClusterIdMismatch, None);
+    fn mismatch(&mut self, place: Place<'_>, known: &MessageMatch<'_>) {
+        let subject = ProblemSubject::new(CauseId::ClusterIdMismatch, None);
         let symptom = self.marks.symptom(place, subject, Proof::Direct);
         if symptom.detail.is_none()
             && let [Some(own), Some(other)] =
-                known.get(["local-member-cluster-id", "remote-peer-cluster-id"]).map(Value::id)
+                known.get(["local-member-cluster-id", "remote-peer-cluster-id"]).map(FieldValue::id)
         {
             let text = format!("its cluster is {own:x}, and the peer's is {other:x}");
-            symptom.detail = Some(Excerpt::new(&text, Origin::Known));
+            symptom.detail = Some(Excerpt::new(&text, TextOrigin::Known));
         }
     }
 
-    fn denied(&mut self, place: Place<'_>, kind: CauseId, user: Value<'_>) {
-        let subject = Subject::new(kind, None).with_user(user.0);
+    fn denied(&mut self, place: Place<'_>, kind: CauseId, user: FieldValue<'_>) {
+        let subject = ProblemSubject::new(kind, None).with_user(user.0);
         let symptom = self.marks.symptom(place, subject, Proof::Direct);
-        symptom.user.get_or_insert_with(|| Excerpt::new(&user.text(), Origin::Known));
+        symptom.user.get_or_insert_with(|| Excerpt::new(&user.text(), TextOrigin::Known));
     }
 
-    fn rejected(&mut self, place: Place<'_>, record: &Record<'_>, known: &Match<'_>) {
+    fn rejected(&mut self, place: Place<'_>, record: &LogRecord<'_>, known: &MessageMatch<'_>) {
         let [address, error] = known.get(["remote-addr", "error"]);
         let on_client_port = record.message.ends_with("client endpoint");
         // Older versions do not name the port, so this is either a probe or a client's mistake.
         if !on_client_port && error.0.contains(NO_CERTIFICATE) {
             let message = "rejected a client or a probe without a certificate";
-            self.warnings.add(place, &Record { message, format: Format::Zap, ..Record::default() });
+            self.warnings.add(
+                place,
+                &LogRecord { message, format: RecordFormat::Zap, ..LogRecord::default() },
+            );
             return;
         }
         let kind = match CauseId::of_tls(error.0) {
@@ -383,7 +399,7 @@ impl Collector {
             }
             None => CauseId::FailedHandshake,
         };
-        let subject = Subject::new(kind, None).with_error(error.0);
+        let subject = ProblemSubject::new(kind, None).with_error(error.0);
         let symptom = self.marks.symptom(place, subject, Proof::Direct);
         add_address(&mut symptom.addresses, host_of(address.0));
         symptom.on_client_port =
@@ -393,16 +409,16 @@ impl Collector {
 }
 
 /// Returns the user in the header of a request that failed for lack of a permission.
-fn denied_writer<'a>(known: &Match<'a>) -> Option<Value<'a>> {
+fn denied_writer<'a>(known: &MessageMatch<'a>) -> Option<FieldValue<'a>> {
     let [error, request] = known.get(["error", "request"]);
     if !error.0.starts_with("auth: permission denied") {
         return None;
     }
     let (_, rest) = request.0.split_once(r#"username:\""#)?;
-    Some(Value(rest.split_once(r#"\""#)?.0))
+    Some(FieldValue(rest.split_once(r#"\""#)?.0))
 }
 
-fn describe(symptom: &mut Symptom, error: Value<'_>) {
+fn describe(symptom: &mut Symptom, error: FieldValue<'_>) {
     if symptom.detail.is_none() && !matches!(error.0, "" | "<nil>") {
         let text = error.text();
         // The row names the peer, so only the cause is of interest.
@@ -414,61 +430,61 @@ fn describe(symptom: &mut Symptom, error: Value<'_>) {
         let text = cause.map_or(&*text, |(_, cause)| cause);
         let is_unbalanced = text.matches(')').count() > text.matches('(').count();
         let text = if is_unbalanced { text.strip_suffix(')').unwrap_or(text) } else { text };
-        symptom.detail = Some(Excerpt::new(text, Origin::Known));
+        symptom.detail = Some(Excerpt::new(text, TextOrigin::Known));
     }
 }
 
-fn exit_of(record: &Record<'_>, source: ExitSource) -> Exit {
+fn exit_of(record: &LogRecord<'_>, source: ExitSource) -> LoggedExit {
     let mut text = record.error_text();
-    let [Value(variable)] = record.fields.get(["environment-variable"]);
+    let [FieldValue(variable)] = record.fields.get(["environment-variable"]);
     if let Some(name) = variable.split('=').next().filter(|name| !name.is_empty()) {
         text = format!("{name}: {text}");
     }
     // etcd says "discovery failed" for any failed start.
     let detail =
-        Excerpt::new(text.strip_prefix("discovery failed: ").unwrap_or(&text), Origin::Known);
-    Exit { kind: CauseId::of_exit(&text), source, detail }
+        Excerpt::new(text.strip_prefix("discovery failed: ").unwrap_or(&text), TextOrigin::Known);
+    LoggedExit { kind: CauseId::of_exit(&text), source, detail }
 }
 
 /// Returns the fact of a message that changes the state of a member or of the cluster.
-fn fact_of(record: &Record<'_>, known: &Match<'_>) -> Option<Fact> {
+fn fact_of(record: &LogRecord<'_>, known: &MessageMatch<'_>) -> Option<LogFact> {
     let field = |name| known.get([name])[0];
     let leader = || field("leader").id().or(known.own_id);
     // A pager can cut a line within the number.
     let term = || field("term").0.trim_end().parse().ok();
     Some(match known.meaning {
-        Meaning::Start(step) => {
+        MessageMeaning::Start(step) => {
             let version = Some(truncate(field("etcd-version").0.trim_end(), 32))
                 .filter(|version| !version.is_empty());
-            Fact::Start { step, version: version.map(str::to_owned) }
+            LogFact::Start { step, version: version.map(str::to_owned) }
         }
-        Meaning::ForceNewCluster => Fact::Event(EventKind::ForcedNewCluster),
-        Meaning::Ready => Fact::Ready,
-        Meaning::Signal => Fact::Signal(match field("signal").0 {
+        MessageMeaning::ForceNewCluster => LogFact::Event(EventKind::ForcedNewCluster),
+        MessageMeaning::Ready => LogFact::Ready,
+        MessageMeaning::Signal => LogFact::Signal(match field("signal").0 {
             "terminated" => "SIGTERM",
             "interrupt" => "SIGINT",
             _ => "a signal",
         }),
-        Meaning::Closing => Fact::Closing,
-        Meaning::Won | Meaning::Follows => Fact::Leader(Sighting {
+        MessageMeaning::Closing => LogFact::Closing,
+        MessageMeaning::Won | MessageMeaning::Follows => LogFact::Leader(Sighting {
             term: term()?,
             id: leader()?,
-            is_win: known.meaning == Meaning::Won,
-            is_coarse: record.format == Format::Raft,
+            is_win: known.meaning == MessageMeaning::Won,
+            is_coarse: record.format == RecordFormat::Raft,
         }),
-        Meaning::Campaign | Meaning::PreVote => Fact::Timeout(term()?),
-        Meaning::Transfer => Fact::Handover { term: term()?, to: leader()? },
-        Meaning::Membership(change, id) => {
+        MessageMeaning::Campaign | MessageMeaning::PreVote => LogFact::Timeout(term()?),
+        MessageMeaning::Transfer => LogFact::Handover { term: term()?, to: leader()? },
+        MessageMeaning::Membership(change, id) => {
             let [id, is_learner] = known.get([id, "added-peer-is-learner"]);
             let change = if is_learner.0 == "true" { EventKind::AddedLearner } else { change };
-            Fact::Membership { change, id: id.id() }
+            LogFact::Membership { change, id: id.id() }
         }
-        Meaning::Event(kind) => Fact::Event(kind),
-        Meaning::ReceivingSnapshot => Fact::ReceivingSnapshot,
-        Meaning::DefragStart => Fact::DefragStart,
-        Meaning::DefragEnd => Fact::DefragEnd,
-        Meaning::PeerActive => Fact::PeerActive(field("peer-id").id()?),
-        Meaning::Disarmed => Fact::Disarmed(CauseId::of_alarm(field("alarm").0)?),
+        MessageMeaning::Event(kind) => LogFact::Event(kind),
+        MessageMeaning::ReceivingSnapshot => LogFact::ReceivingSnapshot,
+        MessageMeaning::DefragStart => LogFact::DefragStart,
+        MessageMeaning::DefragEnd => LogFact::DefragEnd,
+        MessageMeaning::PeerActive => LogFact::PeerActive(field("peer-id").id()?),
+        MessageMeaning::Disarmed => LogFact::Disarmed(CauseId::of_alarm(field("alarm").0)?),
         _ => return None,
     })
 }

@@ -9,11 +9,11 @@ use std::hash::BuildHasher;
 
 use foldhash::fast::FixedState;
 
-use super::fact::{Fact, Mark};
+use super::fact::{FactMark, LogFact};
 use crate::deployment::server_log::Time;
-use crate::deployment::server_log::attribute::roster::Roster;
+use crate::deployment::server_log::attribute::roster::LogRoster;
 use crate::deployment::server_log::attribute::writers::Writers;
-use crate::deployment::server_log::parse::record::Record;
+use crate::deployment::server_log::parse::record::LogRecord;
 
 /// The most records that are remembered.
 const MAX_RECORDS: usize = 900_000;
@@ -43,7 +43,7 @@ impl Copies {
         &mut self,
         writers: &mut Writers,
         writer: usize,
-        record: &Record<'_>,
+        record: &LogRecord<'_>,
         time: Time,
     ) -> usize {
         let part = writers.writers[writer].part;
@@ -94,19 +94,19 @@ impl Copies {
 }
 
 /// Returns whether another of `marks` stands for the one at `index`. They all have the same time.
-pub(crate) fn is_copy(marks: &[Mark], index: usize, roster: &Roster) -> bool {
+pub(crate) fn is_copy(marks: &[FactMark], index: usize, roster: &LogRoster) -> bool {
     let mark = &marks[index];
     let Some(own) = roster.by_writer[mark.writer] else { return true };
     // In one run, only an exact time proves a copy, and an exit may have no time of its own.
-    let is_unique = mark.span.first.has_fraction() && !matches!(mark.fact, Fact::Exit(_));
-    let is_equal = |other: &Mark| {
+    let is_unique = mark.span.first.has_fraction() && !matches!(mark.fact, LogFact::Exit(_));
+    let is_equal = |other: &FactMark| {
         roster.by_writer[other.writer]
             .is_some_and(|it| it.member == own.member && (it.run != own.run || is_unique))
             && (other.span.last, &other.fact) == (mark.span.last, &mark.fact)
     };
     // A mixed log does not show whose exit it has, but that member's own log does.
-    let is_same_exit = |other: &Mark| {
-        matches!((&mark.fact, &other.fact), (Fact::Exit(a), Fact::Exit(b)) if a.kind == b.kind)
+    let is_same_exit = |other: &FactMark| {
+        matches!((&mark.fact, &other.fact), (LogFact::Exit(a), LogFact::Exit(b)) if a.kind == b.kind)
             && roster.by_writer[other.writer]
                 .is_some_and(|it| it.member < roster.known && it.log != own.log)
     };

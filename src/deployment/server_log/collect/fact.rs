@@ -7,8 +7,8 @@ use foldhash::fast::FixedState;
 
 use crate::base::causes::CauseId;
 use crate::base::excerpt::{Excerpt, truncate};
-use crate::deployment::server_log::history::settings::Logged;
-use crate::deployment::server_log::report::{EventKind, Span};
+use crate::deployment::server_log::history::settings::LoggedSettings;
+use crate::deployment::server_log::report::{EventKind, LogSpan};
 
 /// The most remote addresses that a problem or an expensive request lists.
 const MAX_ADDRESSES: usize = 8;
@@ -36,7 +36,7 @@ pub(crate) enum ExitSource {
 }
 
 #[derive(Debug, Clone, PartialEq)]
-pub(crate) struct Exit {
+pub(crate) struct LoggedExit {
     pub(crate) kind: CauseId,
     pub(crate) source: ExitSource,
     pub(crate) detail: Excerpt,
@@ -54,14 +54,14 @@ pub(crate) enum Proof {
 
 /// Records with the same subject are counted as one problem.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub(crate) struct Subject {
+pub(crate) struct ProblemSubject {
     pub(crate) kind: CauseId,
     pub(crate) peer: Option<u64>,
     /// Tells different errors of one kind apart.
     pub(crate) variant: u64,
 }
 
-impl Subject {
+impl ProblemSubject {
     pub(crate) fn new(kind: CauseId, peer: Option<u64>) -> Self {
         Self { kind, peer, variant: 0 }
     }
@@ -85,7 +85,7 @@ pub(crate) fn wording_hash(text: &str) -> u64 {
 
 #[derive(Debug, Clone, PartialEq)]
 pub(crate) struct Symptom {
-    pub(crate) subject: Subject,
+    pub(crate) subject: ProblemSubject,
     pub(crate) proof: Proof,
     pub(crate) detail: Option<Excerpt>,
     pub(crate) longest: Option<Duration>,
@@ -95,7 +95,7 @@ pub(crate) struct Symptom {
 }
 
 impl Symptom {
-    pub(crate) fn new(subject: Subject, proof: Proof) -> Self {
+    pub(crate) fn new(subject: ProblemSubject, proof: Proof) -> Self {
         Self {
             subject,
             proof,
@@ -120,20 +120,20 @@ pub(crate) struct Sighting {
 }
 
 #[derive(Debug, Clone, PartialEq)]
-pub(crate) enum Fact {
+pub(crate) enum LogFact {
     Start {
         step: StartStep,
         version: Option<String>,
     },
     /// A start on a temporary copy of the data.
     ThrowawayStart,
-    Settings(Logged),
+    Settings(LoggedSettings),
     Ready,
     /// The member works on its data, in a log that begins after its start.
     Working,
     Signal(&'static str),
     Closing,
-    Exit(Exit),
+    Exit(LoggedExit),
     Leader(Sighting),
     /// An election timeout, or a vote that only a timeout leads to, in this term.
     Timeout(u64),
@@ -156,10 +156,10 @@ pub(crate) enum Fact {
 
 /// A fact with its writer and its place.
 #[derive(Debug)]
-pub(crate) struct Mark {
+pub(crate) struct FactMark {
     pub(crate) writer: usize,
-    pub(crate) span: Span,
-    pub(crate) fact: Fact,
+    pub(crate) span: LogSpan,
+    pub(crate) fact: LogFact,
 }
 
 /// Removes the port, which differs for each connection.

@@ -5,9 +5,9 @@ use std::sync::Arc;
 
 use foldhash::fast::FixedState;
 
-use super::fact::{Fact, Mark, Proof, StartStep, Subject, Symptom};
+use super::fact::{FactMark, LogFact, ProblemSubject, Proof, StartStep, Symptom};
 use crate::deployment::server_log::Time;
-use crate::deployment::server_log::report::Span;
+use crate::deployment::server_log::report::LogSpan;
 
 /// At this number of facts, the older half is dropped.
 const MAX_MARKS: usize = 60_000;
@@ -23,17 +23,17 @@ pub(crate) struct Place<'a> {
 }
 
 impl Place<'_> {
-    pub(crate) fn span(self) -> Span {
-        Span::at(self.time, self.file, self.line)
+    pub(crate) fn span(self) -> LogSpan {
+        LogSpan::at(self.time, self.file, self.line)
     }
 }
 
 /// The position of a symptom among the marks, by its writer, subject and proof.
-type Positions = HashMap<(usize, Subject, Proof), usize, FixedState>;
+type Positions = HashMap<(usize, ProblemSubject, Proof), usize, FixedState>;
 
 #[derive(Debug, Default)]
 pub(crate) struct Marks {
-    marks: Vec<Mark>,
+    marks: Vec<FactMark>,
     /// The symptoms to which a repetition is added, by part.
     open: HashMap<usize, Positions, FixedState>,
     /// Later facts only show that a problem ended, so they are the first to be dropped.
@@ -47,14 +47,14 @@ impl Marks {
         Self { until, ..Self::default() }
     }
 
-    pub(crate) fn push(&mut self, place: Place<'_>, fact: Fact) {
+    pub(crate) fn push(&mut self, place: Place<'_>, fact: LogFact) {
         // Any other fact can end a problem, so later symptoms have to be kept apart.
-        if !matches!(fact, Fact::Symptom(_) | Fact::Timeout(_)) {
+        if !matches!(fact, LogFact::Symptom(_) | LogFact::Timeout(_)) {
             self.open.remove(&place.part);
         }
         // A member without a quorum campaigns every second. Only its latest attempt matters.
-        if let (Fact::Timeout(_), Some(last)) = (&fact, self.marks.last())
-            && matches!(last.fact, Fact::Timeout(_))
+        if let (LogFact::Timeout(_), Some(last)) = (&fact, self.marks.last())
+            && matches!(last.fact, LogFact::Timeout(_))
             && last.writer == place.writer
         {
             self.marks.pop();
@@ -62,14 +62,14 @@ impl Marks {
         if self.marks.len() >= MAX_MARKS {
             self.shrink();
         }
-        self.marks.push(Mark { writer: place.writer, span: place.span(), fact });
+        self.marks.push(FactMark { writer: place.writer, span: place.span(), fact });
     }
 
     /// Counts one occurrence, and returns the symptom so that details can be added.
     pub(crate) fn symptom(
         &mut self,
         place: Place<'_>,
-        subject: Subject,
+        subject: ProblemSubject,
         proof: Proof,
     ) -> &mut Symptom {
         let key = (place.writer, subject, proof);
@@ -77,12 +77,12 @@ impl Marks {
             self.marks[index].span.add(place.time, place.line);
             index
         } else {
-            self.push(place, Fact::Symptom(Box::new(Symptom::new(subject, proof))));
+            self.push(place, LogFact::Symptom(Box::new(Symptom::new(subject, proof))));
             self.open.entry(place.part).or_default().insert(key, self.marks.len() - 1);
             self.marks.len() - 1
         };
         match &mut self.marks[index].fact {
-            Fact::Symptom(symptom) => symptom,
+            LogFact::Symptom(symptom) => symptom,
             _ => unreachable!("only symptoms are open"),
         }
     }
@@ -93,9 +93,9 @@ impl Marks {
         let mut own: Vec<_> = own.take(2).collect();
         // The version of etcd 3.4 is a setting in the record of the start.
         let ends_with_settings =
-            own.first().is_some_and(|last| matches!(last.fact, Fact::Settings(_)));
+            own.first().is_some_and(|last| matches!(last.fact, LogFact::Settings(_)));
         let count = if ends_with_settings { 2 } else { 1 };
-        if let Some(Mark { fact: Fact::Start { step: StartStep::Process, .. }, .. }) =
+        if let Some(FactMark { fact: LogFact::Start { step: StartStep::Process, .. }, .. }) =
             own.get(count - 1)
         {
             own[..count].iter_mut().for_each(|mark| mark.writer = to);
@@ -114,7 +114,7 @@ impl Marks {
 
     /// Returns the facts in time order. Facts of one time stay in the order of reading, so that a
     /// panic in a copy follows the original of its fatal record.
-    pub(crate) fn finish(mut self) -> Vec<Mark> {
+    pub(crate) fn finish(mut self) -> Vec<FactMark> {
         self.marks.retain(|mark| Some(mark.span.last) >= self.dropped_before);
         self.marks.sort_by_key(|mark| mark.span.first);
         self.marks

@@ -6,9 +6,9 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use super::marks::Place;
-use super::slow::{Source, Tally};
-use crate::deployment::server_log::attribute::roster::Roster;
-use crate::deployment::server_log::report::{SlowMethod, Span};
+use super::slow::{SlowSource, Tally};
+use crate::deployment::server_log::attribute::roster::LogRoster;
+use crate::deployment::server_log::report::{LogSpan, SlowMethod};
 
 /// etcd has about 40 methods, so only a damaged log reaches this number.
 const MAX_METHODS: usize = 100;
@@ -18,7 +18,7 @@ const UNKNOWN: &str = "unknown";
 
 #[derive(Debug)]
 struct Totals {
-    span: Span,
+    span: LogSpan,
     count: Tally,
     longest: Option<Duration>,
     clients: BTreeMap<String, u64>,
@@ -56,7 +56,7 @@ impl Methods {
     pub(super) fn add(
         &mut self,
         place: Place<'_>,
-        source: Source,
+        source: SlowSource,
         method: &str,
         took: Option<Duration>,
         host: &str,
@@ -81,7 +81,7 @@ impl Methods {
     }
 
     /// Returns a row for each member and method. The most frequent come first.
-    pub(super) fn finish(self, roster: &Roster) -> Vec<SlowMethod> {
+    pub(super) fn finish(self, roster: &LogRoster) -> Vec<SlowMethod> {
         let mut merged = BTreeMap::<_, Totals>::new();
         for (writer, methods) in self.0 {
             let Some(member) = roster.author(writer) else { continue };
@@ -96,7 +96,7 @@ impl Methods {
             Vec::from_iter(merged.into_iter().map(|((member, method), totals)| SlowMethod {
                 member: member.to_owned(),
                 method,
-                span: Span { count: totals.count.total(), ..totals.span },
+                span: LogSpan { count: totals.count.total(), ..totals.span },
                 longest: totals.longest,
                 main_client:
                     totals.clients.into_iter().min_by_key(|it| Reverse(it.1)).map(|it| it.0),

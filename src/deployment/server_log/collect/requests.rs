@@ -12,9 +12,9 @@ use super::prefix::prefix_of;
 use crate::base::excerpt::truncate;
 use crate::base::text::count;
 use crate::deployment::server_log::Time;
-use crate::deployment::server_log::parse::call::Call;
-use crate::deployment::server_log::parse::fields::Value;
-use crate::deployment::server_log::parse::record::{Format, Level, Record};
+use crate::deployment::server_log::parse::call::LoggedCall;
+use crate::deployment::server_log::parse::fields::FieldValue;
+use crate::deployment::server_log::parse::record::{LogRecord, RecordFormat, RecordLevel};
 
 const MAX_ROWS: usize = 20_000;
 const MAX_METHOD_BYTES: usize = 32;
@@ -31,7 +31,7 @@ const SEPARATOR: &str = "\n";
 /// Which requests the log has.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, serde::Serialize)]
 #[serde(rename_all = "lowercase")]
-pub(crate) enum Coverage {
+pub(crate) enum RequestCoverage {
     All,
     Slow,
     /// The log reached the rate above which etcd drops records.
@@ -78,7 +78,7 @@ pub(crate) struct RequestRow {
 pub(crate) struct RequestReport {
     /// The row with the most requests comes first.
     pub(crate) rows: Vec<RequestRow>,
-    pub(crate) coverage: Coverage,
+    pub(crate) coverage: RequestCoverage,
     pub(crate) period: Option<(Time, Time)>,
     /// The shortest request that etcd logged as a slow one.
     pub(crate) shortest_warning: Option<Duration>,
@@ -95,7 +95,7 @@ impl Rate {
     }
 
     /// Returns whether etcd may have dropped the records that follow this one.
-    pub(crate) fn reaches_limit(&mut self, record: &Record<'_>, time: Time) -> bool {
+    pub(crate) fn reaches_limit(&mut self, record: &LogRecord<'_>, time: Time) -> bool {
         self.0.push_back(time);
         let first = if self.0.len() == SAMPLING_LIMIT { self.0.pop_front() } else { None };
         // Neither `ekd` nor the default logger of 3.4 samples.
@@ -108,7 +108,7 @@ impl Rate {
 type Rows = HashMap<String, Totals, FixedState>;
 
 #[derive(Debug, Default)]
-pub(crate) struct Requests {
+pub(crate) struct RequestCollector {
     rows: Rows,
     /// The sums of rare rows by client and method. The empty name takes those that do not fit.
     merged: Rows,
@@ -125,9 +125,9 @@ pub(crate) struct Requests {
     pub(crate) silent_logs: u64,
 }
 
-impl Requests {
-    pub(crate) fn add(&mut self, record: &Record<'_>, time: Time, is_sampled: bool) {
-        let Some(call) = Call::parse(record) else {
+impl RequestCollector {
+    pub(crate) fn add(&mut self, record: &LogRecord<'_>, time: Time, is_sampled: bool) {
+        let Some(call) = LoggedCall::parse(record) else {
             self.truncated += 1;
             return;
         };
@@ -135,11 +135,11 @@ impl Requests {
             self.copies += 1;
             return;
         }
-        let Call { took, bytes, .. } = call;
+        let LoggedCall { took, bytes, .. } = call;
         self.is_sampled |= is_sampled;
         let (first, last) = self.period.unwrap_or((time, time));
         self.period = Some((first.min(time), last.max(time)));
-        if record.level == Level::Warning {
+        if record.level == RecordLevel::Warning {
             self.shortest_warning = Some(self.shortest_warning.unwrap_or(took).min(took));
         } else {
             self.has_debug_records = true;
@@ -152,8 +152,11 @@ impl Requests {
             truncate(call.method, MAX_METHOD_BYTES),
         ]);
         if let Some(prefix) = prefix_of(call.content) {
-            let text =
-                if record.format == Format::Zap { Value(prefix).text() } else { prefix.into() };
+            let text = if record.format == RecordFormat::Zap {
+                FieldValue(prefix).text()
+            } else {
+                prefix.into()
+            };
             self.name.extend([SEPARATOR, truncate(&text, MAX_PREFIX_BYTES)]);
         }
         add_to(&mut self.rows, &self.name, Totals { count: 1, bytes, time: took, longest: took });
@@ -163,7 +166,7 @@ impl Requests {
     }
 
     /// The client's port and the duration in nanoseconds tell simultaneous calls apart.
-    fn is_copy(&mut self, call: &Call<'_>, time: Time) -> bool {
+    fn is_copy(&mut self, call: &LoggedCall<'_>, time: Time) -> bool {
         let hash = FixedState::default().hash_one((time.0, call.took, call.remote, call.content));
         if self.seen.len() < MAX_RECORDS {
             !self.seen.insert(hash)
@@ -184,14 +187,14 @@ impl Requests {
         }
     }
 
-    fn coverage(&self) -> Coverage {
+    fn coverage(&self) -> RequestCoverage {
         if self.is_sampled {
-            return Coverage::Sampled;
+            return RequestCoverage::Sampled;
         }
         match (self.has_debug_records, self.shortest_warning) {
-            (true, None) if self.truncated == 0 && self.silent_logs == 0 => Coverage::All,
-            (false, Some(shortest)) if shortest >= SLOW => Coverage::Slow,
-            _ => Coverage::Unknown,
+            (true, None) if self.truncated == 0 && self.silent_logs == 0 => RequestCoverage::All,
+            (false, Some(shortest)) if shortest >= SLOW => RequestCoverage::Slow,
+            _ => RequestCoverage::Unknown,
         }
     }
 

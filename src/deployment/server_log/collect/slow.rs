@@ -15,10 +15,12 @@ use super::methods::{Methods, method_of};
 use super::prefix::prefix_of;
 use crate::base::excerpt::truncate;
 use crate::deployment::server_log::Time;
-use crate::deployment::server_log::attribute::roster::Roster;
-use crate::deployment::server_log::classify::pattern::{Match, split_at};
-use crate::deployment::server_log::parse::fields::Value;
-use crate::deployment::server_log::report::{Activity, Expensive, SlowCounts, SlowRequests, Span};
+use crate::deployment::server_log::attribute::roster::LogRoster;
+use crate::deployment::server_log::classify::pattern::{MessageMatch, split_at};
+use crate::deployment::server_log::parse::fields::FieldValue;
+use crate::deployment::server_log::report::{
+    Expensive, LogSpan, SlowActivity, SlowCounts, SlowRequests,
+};
 
 /// etcd's default threshold. A lower setting or the debug level also logs fast requests.
 const SLOW: Duration = Duration::from_millis(100);
@@ -33,18 +35,18 @@ const MAX_PERIODS: usize = 1 << 15;
 const MIN_PERIOD_BITS: u32 = 16;
 
 #[derive(Debug, Clone, Copy)]
-pub(super) enum Source {
+pub(super) enum SlowSource {
     Apply,
     Call,
     Trace,
 }
 
-/// One sum for each [`Source`].
+/// One sum for each [`SlowSource`].
 #[derive(Debug, Clone, Copy, Default)]
 pub(super) struct Tally([u64; 3]);
 
 impl Tally {
-    pub(super) fn add(&mut self, source: Source, amount: u64) {
+    pub(super) fn add(&mut self, source: SlowSource, amount: u64) {
         self.0[source as usize] = self.0[source as usize].saturating_add(amount);
     }
 
@@ -86,7 +88,7 @@ struct Request<'a> {
 
 #[derive(Debug)]
 struct Group {
-    span: Span,
+    span: LogSpan,
     count: Tally,
     bytes: Tally,
     max_bytes: u64,
@@ -120,14 +122,15 @@ pub(crate) struct Slow {
 
 impl Slow {
     /// Reads `apply request took too long`.
-    pub(crate) fn apply(&mut self, place: Place<'_>, known: &Match<'_>, is_cut: bool) {
-        let [took, Value(text), response, error] =
+    pub(crate) fn apply(&mut self, place: Place<'_>, known: &MessageMatch<'_>, is_cut: bool) {
+        let [took, FieldValue(text), response, error] =
             known.get(["took", "request", "response", "error"]);
         let took = took.duration();
         if (!error.is_empty() || response.0.starts_with("error:")) && took >= Some(SLOW) {
             self.counts.entry(place.writer).or_default().failed += 1;
         }
-        let number = |name| split_at(response.0, name).and_then(|(_, rest)| Value(rest).number());
+        let number =
+            |name| split_at(response.0, name).and_then(|(_, rest)| FieldValue(rest).number());
         let class = if is_cut && response.is_empty() {
             Class::Other
         } else if text.starts_with("key:") {
@@ -139,12 +142,12 @@ impl Slow {
         };
         let [bytes, keys] = ["size:", "count:"].map(|name| number(name).unwrap_or(0));
         let request = Request { took, bytes, keys, text, client: "", method: &method_of(text) };
-        self.add(place, Source::Apply, class, &request);
+        self.add(place, SlowSource::Apply, class, &request);
     }
 
     /// Reads `request stats`, which is the only record with the client's address.
-    pub(crate) fn call(&mut self, place: Place<'_>, known: &Match<'_>) {
-        let [took, Value(client), method, keys, bytes, Value(text)] = known.get([
+    pub(crate) fn call(&mut self, place: Place<'_>, known: &MessageMatch<'_>) {
+        let [took, FieldValue(client), method, keys, bytes, FieldValue(text)] = known.get([
             "time spent",
             "remote",
             "response type",
@@ -170,26 +173,26 @@ impl Slow {
         let keys = if class != Class::Range || text.contains("count_only:true") {
             0
         } else {
-            let limit = split_at(text, " limit:").and_then(|(_, rest)| Value(rest).number());
+            let limit = split_at(text, " limit:").and_then(|(_, rest)| FieldValue(rest).number());
             keys.min(limit.unwrap_or(keys))
         };
         self.add(
             place,
-            Source::Call,
+            SlowSource::Call,
             class,
             &Request { took: took.duration(), bytes, keys, text, client, method },
         );
     }
 
     /// Reads a trace, which is the only record of a write that waited for less than 300 ms.
-    pub(crate) fn trace(&mut self, place: Place<'_>, known: &Match<'_>) {
-        if let [Value(operation @ ("put" | "transaction"))] = known.get(["operation"])
+    pub(crate) fn trace(&mut self, place: Place<'_>, known: &MessageMatch<'_>) {
+        if let [FieldValue(operation @ ("put" | "transaction"))] = known.get(["operation"])
             && let [detail, took] = known.get(["detail", "duration"])
             && !detail.0.starts_with("{read_only:true")
         {
             let method = if operation == "put" { "Put" } else { "Txn" };
             let request = Request { took: took.duration(), method, ..Request::default() };
-            self.add(place, Source::Trace, Class::Write, &request);
+            self.add(place, SlowSource::Trace, Class::Write, &request);
         }
     }
 
@@ -201,7 +204,13 @@ impl Slow {
         self.period(place).1 += 1;
     }
 
-    fn add(&mut self, place: Place<'_>, source: Source, mut class: Class, request: &Request<'_>) {
+    fn add(
+        &mut self,
+        place: Place<'_>,
+        source: SlowSource,
+        mut class: Class,
+        request: &Request<'_>,
+    ) {
         // With a lower threshold or the debug level, etcd also logs fast requests.
         if request.took.is_some_and(|took| took < SLOW) {
             return;
@@ -221,7 +230,7 @@ impl Slow {
         self.period(place).0.add(source, 1);
     }
 
-    fn add_expensive(&mut self, place: Place<'_>, source: Source, request: &Request<'_>) {
+    fn add_expensive(&mut self, place: Place<'_>, source: SlowSource, request: &Request<'_>) {
         if self.groups.len() >= MAX_GROUPS {
             let mut groups: Vec<_> = self.groups.drain().collect();
             groups.select_nth_unstable_by_key(MAX_GROUPS / 2, |(_, group)| {
@@ -264,10 +273,10 @@ impl Slow {
     }
 
     /// Also gives each member its activity.
-    pub(crate) fn finish(self, roster: &mut Roster) -> SlowRequests {
+    pub(crate) fn finish(self, roster: &mut LogRoster) -> SlowRequests {
         for ((writer, period), (requests, slow_syncs)) in self.periods {
             let time = Time(period << (MIN_PERIOD_BITS + self.doublings));
-            let activity = Activity { time, slow_requests: requests.total(), slow_syncs };
+            let activity = SlowActivity { time, slow_requests: requests.total(), slow_syncs };
             if let Some(it) = roster.by_writer[writer] {
                 roster.members[it.member].activity.push(activity);
             }
@@ -283,8 +292,8 @@ impl Slow {
                 group.clients.sort();
                 Expensive {
                     member,
-                    prefix: prefix.map(|prefix| Value(&prefix).text().into_owned()),
-                    span: Span { count: group.count.total(), ..group.span },
+                    prefix: prefix.map(|prefix| FieldValue(&prefix).text().into_owned()),
+                    span: LogSpan { count: group.count.total(), ..group.span },
                     total_bytes: group.bytes.total(),
                     max_bytes: group.max_bytes,
                     max_keys: group.max_keys,

@@ -7,10 +7,10 @@ use foldhash::fast::FixedState;
 
 use super::fact::wording_hash;
 use super::marks::Place;
-use crate::base::excerpt::{Excerpt, Origin, clip};
-use crate::deployment::server_log::attribute::roster::Roster;
-use crate::deployment::server_log::parse::record::{Format, Record};
-use crate::deployment::server_log::report::{Span, Warning};
+use crate::base::excerpt::{Excerpt, TextOrigin, clip};
+use crate::deployment::server_log::attribute::roster::LogRoster;
+use crate::deployment::server_log::parse::record::{LogRecord, RecordFormat};
+use crate::deployment::server_log::report::{LogSpan, Warning};
 
 /// At this number of messages, the rarer half is dropped.
 const MAX_MESSAGES: usize = 4096;
@@ -18,8 +18,8 @@ const MAX_MESSAGES: usize = 4096;
 /// The texts are those of the latest record, and are not redacted yet.
 #[derive(Debug)]
 struct Entry {
-    span: Span,
-    format: Format,
+    span: LogSpan,
+    format: RecordFormat,
     message: String,
     error: String,
 }
@@ -33,23 +33,23 @@ pub(crate) struct Warnings {
 }
 
 impl Warnings {
-    pub(crate) fn add(&mut self, place: Place<'_>, record: &Record<'_>) {
+    pub(crate) fn add(&mut self, place: Place<'_>, record: &LogRecord<'_>) {
         self.insert(place, record, false);
     }
 
     /// Adds a warning that the lines before the beginning of its log could explain.
-    pub(crate) fn add_provisional(&mut self, place: Place<'_>, record: &Record<'_>) {
+    pub(crate) fn add_provisional(&mut self, place: Place<'_>, record: &LogRecord<'_>) {
         self.insert(place, record, true);
     }
 
     /// Removes the series of provisional warnings that includes `record`, and returns its length.
-    pub(crate) fn withdraw(&mut self, place: Place<'_>, record: &Record<'_>) -> Option<u64> {
+    pub(crate) fn withdraw(&mut self, place: Place<'_>, record: &LogRecord<'_>) -> Option<u64> {
         let key = (place.writer, wording_hash(record.message), true);
         self.entries.get(&key).filter(|it| place.time <= it.span.last)?;
         self.entries.remove(&key).map(|it| it.span.count)
     }
 
-    fn insert(&mut self, place: Place<'_>, record: &Record<'_>, is_provisional: bool) {
+    fn insert(&mut self, place: Place<'_>, record: &LogRecord<'_>, is_provisional: bool) {
         if self.entries.len() >= MAX_MESSAGES {
             let mut entries: Vec<_> = self.entries.drain().collect();
             entries.select_nth_unstable_by_key(MAX_MESSAGES / 2, |(_, Entry { span, .. })| {
@@ -73,7 +73,7 @@ impl Warnings {
     }
 
     /// Returns one row for each message, with the latest first.
-    pub(crate) fn finish(self, roster: &Roster) -> Vec<Warning> {
+    pub(crate) fn finish(self, roster: &LogRoster) -> Vec<Warning> {
         let mut entries = Vec::from_iter(self.entries);
         entries.sort_by_key(|(key, it)| (Reverse((it.span.last, it.span.line)), *key));
         let mut rows = Vec::<Warning>::new();
@@ -87,7 +87,7 @@ impl Warnings {
                 continue;
             }
             positions.insert(wording, rows.len());
-            let error = (!error.is_empty()).then(|| Excerpt::new(&error, Origin::Unknown));
+            let error = (!error.is_empty()).then(|| Excerpt::new(&error, TextOrigin::Unknown));
             let message = format.quote(&message);
             rows.push(Warning { message, error, members: [member].into(), span });
         }

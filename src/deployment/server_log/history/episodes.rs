@@ -6,23 +6,23 @@ use std::time::Duration;
 
 use crate::base::causes::CauseId;
 use crate::deployment::server_log::Time;
-use crate::deployment::server_log::attribute::roster::Roster;
-use crate::deployment::server_log::collect::fact::{Proof, Subject, Symptom, add_address};
-use crate::deployment::server_log::report::{Period, Phase, Problem, Span};
+use crate::deployment::server_log::attribute::roster::LogRoster;
+use crate::deployment::server_log::collect::fact::{ProblemSubject, Proof, Symptom, add_address};
+use crate::deployment::server_log::report::{LogProblem, LogSpan, Period, ProblemPhase};
 
 /// A normal election is over within this time.
 const LASTING: Duration = Duration::from_secs(5);
 /// The two records of one denied write are no further apart.
 const MAX_DENIAL_LAG: Duration = Duration::from_secs(1);
 
-type Key = (usize, Phase, Subject);
+type Key = (usize, ProblemPhase, ProblemSubject);
 
 #[derive(Debug)]
 pub(crate) struct Episode {
     pub(crate) member: usize,
-    pub(crate) phase: Phase,
+    pub(crate) phase: ProblemPhase,
     pub(crate) symptom: Symptom,
-    pub(crate) span: Span,
+    pub(crate) span: LogSpan,
     /// How many starts of the member came before its last record.
     pub(crate) run: u64,
     /// A planned stop or a replay of the WAL explains it, provided that it ends.
@@ -104,7 +104,7 @@ impl Episodes {
         for mut episode in keys.iter().filter_map(|key| self.open.remove(key)) {
             change(&mut episode);
             if episode.is_problem() && (episode.ended.is_none() || episode.ended >= self.since) {
-                let Span { first, last, .. } = episode.span;
+                let LogSpan { first, last, .. } = episode.span;
                 episode.periods.push(Period { first, last, ended: episode.ended });
                 episode.merge_into(&mut self.closed);
             }
@@ -112,7 +112,7 @@ impl Episodes {
     }
 
     /// `runs` has the number of starts of each member.
-    pub(crate) fn finish(mut self, roster: &Roster, runs: &[u64]) -> Vec<Problem> {
+    pub(crate) fn finish(mut self, roster: &LogRoster, runs: &[u64]) -> Vec<LogProblem> {
         self.close(|_| true, |_| {});
         let mut problems = Vec::from_iter(self.closed.into_values().map(|episode| {
             let Symptom { subject, detail, longest, mut addresses, on_client_port, user, .. } =
@@ -120,7 +120,7 @@ impl Episodes {
             let member = &roster.members[episode.member];
             let cause = subject.kind.entry();
             addresses.sort();
-            Problem {
+            LogProblem {
                 kind: subject.kind,
                 phase: episode.phase,
                 member: member.name.clone(),
@@ -155,11 +155,11 @@ impl Episodes {
 }
 
 /// etcd logs the write of an unknown user twice. A later denial shows that the user now exists.
-fn fold_denials(problems: &mut Vec<Problem>) {
+fn fold_denials(problems: &mut Vec<LogProblem>) {
     let (unknown, others): (Vec<_>, Vec<_>) = std::mem::take(problems)
         .into_iter()
         .partition(|problem| problem.kind == CauseId::UnknownUser);
-    let key = |problem: &Problem| (problem.member.clone(), problem.user.clone());
+    let key = |problem: &LogProblem| (problem.member.clone(), problem.user.clone());
     let mut unknown =
         BTreeMap::from_iter(unknown.into_iter().map(|problem| (key(&problem), problem)));
     for problem in others {

@@ -4,9 +4,11 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use crate::deployment::server_log::Time;
-use crate::deployment::server_log::attribute::roster::Roster;
+use crate::deployment::server_log::attribute::roster::LogRoster;
 use crate::deployment::server_log::collect::fact::Sighting;
-use crate::deployment::server_log::report::{Event, EventKind, Id, Leader, LeaderChange, Span};
+use crate::deployment::server_log::report::{
+    EventKind, Id, Leader, LeaderChange, LogEvent, LogSpan,
+};
 
 /// A transfer or a timeout explains only a change that is this close to it.
 const MAX_DELAY: Duration = Duration::from_secs(10);
@@ -15,19 +17,19 @@ const MAX_DELAY: Duration = Duration::from_secs(10);
 #[derive(Debug)]
 struct Term {
     sighting: Sighting,
-    span: Span,
+    span: LogSpan,
     /// A member that was already serving saw the change.
     interrupted: bool,
 }
 
 impl Term {
     /// Returns whether the leader wins this term for a second time, and not in a repeated record.
-    fn is_won_again(&self, sighting: Sighting, span: &Span) -> bool {
+    fn is_won_again(&self, sighting: Sighting, span: &LogSpan) -> bool {
         self.sighting.is_win && sighting.is_win && !span.first.is_in_second_of(self.span.first)
     }
 
     /// Adds another sighting of the same leader in the same term.
-    fn merge(&mut self, sighting: Sighting, span: &Span, is_starting: bool) {
+    fn merge(&mut self, sighting: Sighting, span: &LogSpan, is_starting: bool) {
         if sighting.is_win {
             self.sighting.is_win = true;
             self.span = span.clone();
@@ -60,7 +62,7 @@ impl Leaders {
     }
 
     /// Notes that a member saw a leader. `is_starting` means that the member was not yet serving.
-    pub(crate) fn add(&mut self, sighting: Sighting, span: &Span, is_starting: bool) {
+    pub(crate) fn add(&mut self, sighting: Sighting, span: &LogSpan, is_starting: bool) {
         let key = (sighting.term, sighting.id);
         if let Some(&position) = self.index.get(&key) {
             let known = &mut self.terms[position];
@@ -102,7 +104,7 @@ impl Leaders {
     }
 
     /// Returns each leader with its row of the timeline.
-    pub(crate) fn finish(mut self, roster: &Roster) -> Vec<(Leader, Event)> {
+    pub(crate) fn finish(mut self, roster: &LogRoster) -> Vec<(Leader, LogEvent)> {
         // Terms are more reliable than the clocks of different hosts.
         if !self.was_reset {
             self.terms.sort_by_key(|term| term.sighting.term);
@@ -123,7 +125,7 @@ impl Leaders {
             let name = roster.name(id);
             let time = term.span.first;
             let leader = Leader { term: number, id: Id(id), name: name.clone(), time, change };
-            let event = Event { kind, member: name, text, span: term.span.clone() };
+            let event = LogEvent { kind, member: name, text, span: term.span.clone() };
             rows.push((leader, event));
         }
         rows

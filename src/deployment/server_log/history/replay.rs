@@ -14,16 +14,16 @@ use super::restarts::Restarts;
 use super::settings::Tracker;
 use super::throwaway::Throwaways;
 use super::timeline::fold_loops;
-use crate::base::causes::{CauseId, Group};
-use crate::deployment::server_log::attribute::roster::Roster;
+use crate::base::causes::{CauseGroup, CauseId};
+use crate::deployment::server_log::attribute::roster::LogRoster;
 use crate::deployment::server_log::collect::copies::is_copy;
 use crate::deployment::server_log::collect::fact::{
-    Fact, Mark, Proof, Sighting, StartStep, Subject, Symptom,
+    FactMark, LogFact, ProblemSubject, Proof, Sighting, StartStep, Symptom,
 };
 use crate::deployment::server_log::report::{
-    Event, EventKind, Leader, Phase, Problem, Settings, Span,
+    EventKind, Leader, LogEvent, LogProblem, LogSpan, ProblemPhase, Settings,
 };
-use crate::deployment::server_log::{Options, Time};
+use crate::deployment::server_log::{LogTimeRange, Time};
 
 /// etcd probes a peer every four seconds, and a failing probe takes two more.
 const MAX_PROBE_AGE: Duration = Duration::from_secs(7);
@@ -73,7 +73,7 @@ struct Process {
     /// Since when each working link to a peer has been active.
     links: BTreeMap<u64, Time>,
     /// Failed probes that could be older than their link. They count if the failures continue.
-    doubtful_probes: BTreeMap<Subject, Span>,
+    doubtful_probes: BTreeMap<ProblemSubject, LogSpan>,
     /// Its latest start had `--force-new-cluster`.
     is_forced: bool,
     restarts: Restarts,
@@ -86,7 +86,7 @@ impl Process {
     }
 
     /// Also rewrites the row of the latest start.
-    fn set_join_failure(&mut self, failure: Option<JoinFailure>, events: &mut [Event]) {
+    fn set_join_failure(&mut self, failure: Option<JoinFailure>, events: &mut [LogEvent]) {
         let ending = match failure {
             None => "",
             Some(JoinFailure::Unexplained) => ", but could not join",
@@ -102,12 +102,12 @@ impl Process {
 }
 
 struct History<'r> {
-    options: Options,
+    options: LogTimeRange,
     /// No fact was dropped.
     is_complete: bool,
-    roster: &'r mut Roster,
+    roster: &'r mut LogRoster,
     processes: Vec<Process>,
-    events: Vec<Event>,
+    events: Vec<LogEvent>,
     episodes: Episodes,
     leaders: Leaders,
     settings: Tracker,
@@ -119,13 +119,13 @@ struct History<'r> {
 
 /// Also gives each member its version and its last start.
 pub(crate) fn replay(
-    mut marks: Vec<Mark>,
+    mut marks: Vec<FactMark>,
     is_complete: bool,
-    roster: &mut Roster,
-    options: Options,
-) -> (Vec<Problem>, Vec<Event>, Vec<Leader>, Settings) {
+    roster: &mut LogRoster,
+    options: LogTimeRange,
+) -> (Vec<LogProblem>, Vec<LogEvent>, Vec<Leader>, Settings) {
     let mut throwaways = Throwaways::default();
-    marks.retain_mut(|Mark { writer, span, fact }| {
+    marks.retain_mut(|FactMark { writer, span, fact }| {
         roster.by_writer[*writer]
             .is_some_and(|attribution| throwaways.admit(attribution.log, fact, span.first))
     });
@@ -176,45 +176,52 @@ pub(crate) fn replay(
 }
 
 impl History<'_> {
-    fn apply(&mut self, member: usize, fact: &Fact, span: &Span) {
+    fn apply(&mut self, member: usize, fact: &LogFact, span: &LogSpan) {
         let time = span.first;
         let state = self.processes[member].state;
         self.follow_defragmentation(member, fact, time);
         // The log begins while the member runs.
         if state == State::Unknown
-            && matches!(fact, Fact::Working | Fact::Leader(_) | Fact::Signal(_))
+            && matches!(fact, LogFact::Working | LogFact::Leader(_) | LogFact::Signal(_))
         {
             self.processes[member].lineage = Lineage::HasData;
         }
         match *fact {
             // These could be from different processes, so they prove no state.
-            Fact::Start { .. }
-            | Fact::Settings(_)
-            | Fact::Ready
-            | Fact::Signal(_)
-            | Fact::Closing
+            LogFact::Start { .. }
+            | LogFact::Settings(_)
+            | LogFact::Ready
+            | LogFact::Signal(_)
+            | LogFact::Closing
                 if member >= self.roster.known => {}
-            Fact::Working | Fact::ThrowawayStart | Fact::DefragStart | Fact::DefragEnd => {}
-            Fact::Settings(ref logged) => self.settings(member, logged, span),
-            Fact::Start { step, ref version } => self.start(member, step, version.as_ref(), span),
-            Fact::Ready => self.ready(member, time),
-            Fact::Signal(name) => {
+            LogFact::Working
+            | LogFact::ThrowawayStart
+            | LogFact::DefragStart
+            | LogFact::DefragEnd => {}
+            LogFact::Settings(ref logged) => self.settings(member, logged, span),
+            LogFact::Start { step, ref version } => {
+                self.start(member, step, version.as_ref(), span)
+            }
+            LogFact::Ready => self.ready(member, time),
+            LogFact::Signal(name) => {
                 self.count_stop(member, name, span);
                 self.stop(member, format!("was stopped by {name}"), span);
             }
             // A failed start also closes the server, before it logs its error.
-            Fact::Closing if state == State::Serving => self.stop(member, "stopped".into(), span),
-            Fact::Closing if state == State::Unknown => {
+            LogFact::Closing if state == State::Serving => {
+                self.stop(member, "stopped".into(), span)
+            }
+            LogFact::Closing if state == State::Unknown => {
                 self.processes[member].state = State::Stopped
             }
-            Fact::Closing => {}
-            Fact::Exit(ref exit) => self.exit(member, exit, span),
-            Fact::Leader(sighting) => self.leader(member, sighting, span),
-            Fact::Timeout(term) => self.leaders.add_cause(term, None, time),
-            Fact::Handover { term, to } => self.leaders.add_cause(term, Some(to), time),
-            Fact::Membership { change, id } => self.membership(member, change, id, span),
-            Fact::ReceivingSnapshot => self.begin_transfer(member, time),
-            Fact::Event(kind) => {
+            LogFact::Closing => {}
+            LogFact::Exit(ref exit) => self.exit(member, exit, span),
+            LogFact::Leader(sighting) => self.leader(member, sighting, span),
+            LogFact::Timeout(term) => self.leaders.add_cause(term, None, time),
+            LogFact::Handover { term, to } => self.leaders.add_cause(term, Some(to), time),
+            LogFact::Membership { change, id } => self.membership(member, change, id, span),
+            LogFact::ReceivingSnapshot => self.begin_transfer(member, time),
+            LogFact::Event(kind) => {
                 if kind == EventKind::ReceivedSnapshot {
                     self.end_transfer(member);
                     self.processes[member].lineage = Lineage::HasData;
@@ -222,29 +229,29 @@ impl History<'_> {
                 self.processes[member].is_forced |= kind == EventKind::ForcedNewCluster;
                 self.event(member, kind, kind.text().into(), span);
             }
-            Fact::Symptom(ref symptom) => self.symptom(member, symptom, span),
-            Fact::PeerActive(peer) => {
+            LogFact::Symptom(ref symptom) => self.symptom(member, symptom, span),
+            LogFact::PeerActive(peer) => {
                 self.joining.remove(&peer);
                 self.processes[member].links.insert(peer, time);
                 self.end_link_problems(member, peer, time);
             }
-            Fact::Disarmed(kind) => self.episodes.end(time, |episode| {
+            LogFact::Disarmed(kind) => self.episodes.end(time, |episode| {
                 episode.symptom.subject.kind == kind && episode.member == member
             }),
         }
     }
 
-    fn event(&mut self, member: usize, kind: EventKind, text: String, span: &Span) {
+    fn event(&mut self, member: usize, kind: EventKind, text: String, span: &LogSpan) {
         let member = self.roster.members[member].name.clone();
-        self.events.push(Event { kind, member, text, span: span.clone() });
+        self.events.push(LogEvent { kind, member, text, span: span.clone() });
     }
 
     fn problem(
         &mut self,
         member: usize,
-        phase: Phase,
+        phase: ProblemPhase,
         symptom: Symptom,
-        span: &Span,
+        span: &LogSpan,
         is_expected: bool,
     ) {
         if !self.options.is_late(span.first) {
@@ -263,7 +270,7 @@ impl History<'_> {
         }
     }
 
-    fn leader(&mut self, member: usize, sighting: Sighting, span: &Span) {
+    fn leader(&mut self, member: usize, sighting: Sighting, span: &LogSpan) {
         let previous = std::mem::replace(&mut self.processes[member].term, sighting.term);
         self.processes[member].lineage.see_leader(sighting);
         self.leaders.was_reset |= sighting.term < previous && !sighting.is_coarse;
@@ -276,8 +283,8 @@ impl History<'_> {
         // sides have learned of the same new term.
         let is_in_term = |member: usize| self.processes[member].term == sighting.term;
         self.episodes.end(span.first, |episode| match episode.symptom.subject {
-            Subject { kind: CauseId::NoLeader, .. } => episode.member == member,
-            Subject { kind: CauseId::UnreachablePeer, peer: Some(id), .. } => {
+            ProblemSubject { kind: CauseId::NoLeader, .. } => episode.member == member,
+            ProblemSubject { kind: CauseId::UnreachablePeer, peer: Some(id), .. } => {
                 let peer = self.roster.find(id);
                 sighting.term > previous
                     && (episode.member == member || peer == Some(member))
@@ -288,13 +295,13 @@ impl History<'_> {
         });
     }
 
-    fn membership(&mut self, member: usize, change: EventKind, id: Option<u64>, span: &Span) {
+    fn membership(&mut self, member: usize, change: EventKind, id: Option<u64>, span: &LogSpan) {
         let time = span.first;
         if let (EventKind::Removed, Some(id)) = (change, id) {
             // The removed member can close its connections before this one applies the change.
             self.episodes.excuse(|episode| {
-                let Subject { kind, peer, .. } = episode.symptom.subject;
-                let is_exit = (kind, episode.phase) == (CauseId::RemovedMember, Phase::Exit)
+                let ProblemSubject { kind, peer, .. } = episode.symptom.subject;
+                let is_exit = (kind, episode.phase) == (CauseId::RemovedMember, ProblemPhase::Exit)
                     && episode.member != member
                     && self.roster.find(id) == Some(episode.member)
                     && !self.processes[member].is_starting();
@@ -315,7 +322,7 @@ impl History<'_> {
                 self.joining.extend(id);
             }
             let member = id.map_or("a member".to_owned(), |id| self.roster.name(id));
-            self.events.push(Event {
+            self.events.push(LogEvent {
                 kind: change,
                 member,
                 text: change.text().into(),
@@ -332,7 +339,7 @@ impl History<'_> {
                     CauseId::ClusterIdMismatch => true,
                     CauseId::ClockDrift | CauseId::Eviction => false,
                     // A received connection has only an address.
-                    kind if kind.is_in(Group::Tls) && subject.peer.is_none() => {
+                    kind if kind.is_in(CauseGroup::Tls) && subject.peer.is_none() => {
                         self.roster.are_peer_hosts(&episode.symptom.addresses, peer)
                     }
                     // A restore gives the peer a new ID.
@@ -341,8 +348,8 @@ impl History<'_> {
         });
     }
 
-    fn symptom(&mut self, member: usize, symptom: &Symptom, span: &Span) {
-        let Subject { kind, peer, .. } = symptom.subject;
+    fn symptom(&mut self, member: usize, symptom: &Symptom, span: &LogSpan) {
+        let ProblemSubject { kind, peer, .. } = symptom.subject;
         if kind == CauseId::Eviction
             && (!self.processes[member].is_forced || self.was_removed(peer))
         {
@@ -363,7 +370,7 @@ impl History<'_> {
             return;
         }
         let mut span = span.clone();
-        if kind == CauseId::UnreachablePeer || kind.is_in(Group::Tls) {
+        if kind == CauseId::UnreachablePeer || kind.is_in(CauseGroup::Tls) {
             let is_removed = self
                 .changes
                 .get(&(EventKind::Removed, peer))
@@ -403,6 +410,6 @@ impl History<'_> {
             }
             _ => false,
         };
-        self.problem(member, Phase::Running, symptom.clone(), &span, is_expected);
+        self.problem(member, ProblemPhase::Running, symptom.clone(), &span, is_expected);
     }
 }

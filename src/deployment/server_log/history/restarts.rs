@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use super::timeline::MAX_LOOP_PERIOD;
 use crate::deployment::server_log::Time;
-use crate::deployment::server_log::report::Span;
+use crate::deployment::server_log::report::LogSpan;
 
 /// The fewest short-lived processes in a loop.
 const MIN_STOPS: u64 = 3;
@@ -13,7 +13,7 @@ const MAX_UPTIME: Duration = Duration::from_secs(10 * 60);
 
 #[derive(Debug, Clone)]
 pub(crate) struct StopLoop {
-    pub(crate) stops: Span,
+    pub(crate) stops: LogSpan,
     pub(crate) signal: &'static str,
     /// The start of the first process that lasted.
     pub(crate) ended: Option<Time>,
@@ -25,7 +25,7 @@ pub(crate) struct Restarts(Vec<StopLoop>);
 
 impl Restarts {
     /// Counts the stop of a process that began at `started`.
-    pub(crate) fn stop(&mut self, started: Time, signal: &'static str, span: &Span) {
+    pub(crate) fn stop(&mut self, started: Time, signal: &'static str, span: &LogSpan) {
         if span.first.since(started) > MAX_UPTIME {
             return;
         }

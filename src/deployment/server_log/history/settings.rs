@@ -3,12 +3,12 @@
 use std::collections::{BTreeMap, VecDeque};
 
 use crate::base::causes::CauseId;
-use crate::base::excerpt::{Excerpt, Origin, Url};
+use crate::base::excerpt::{Excerpt, TextOrigin, Url};
 use crate::deployment::server_log::attribute::members::{group, only};
-use crate::deployment::server_log::classify::pattern::Match;
-use crate::deployment::server_log::parse::fields::Value;
+use crate::deployment::server_log::classify::pattern::MessageMatch;
+use crate::deployment::server_log::parse::fields::FieldValue;
 use crate::deployment::server_log::report::{
-    Member, SettingChange, SettingDifference, Settings, Span,
+    LogSpan, LoggedMember, SettingChange, SettingDifference, Settings,
 };
 
 /// The settings that should agree between the members of a cluster.
@@ -56,12 +56,12 @@ fn names() -> impl Iterator<Item = &'static str> {
 ///
 /// A crash loop stores thousands of these, so one string holds all values.
 #[derive(Debug, Clone, PartialEq)]
-pub(crate) struct Logged(Box<str>);
+pub(crate) struct LoggedSettings(Box<str>);
 
-impl Logged {
-    pub(crate) fn read(known: &Match<'_>) -> Option<Self> {
+impl LoggedSettings {
+    pub(crate) fn read(known: &MessageMatch<'_>) -> Option<Self> {
         let mut lines = String::new();
-        for (name, Value(value)) in known.all() {
+        for (name, FieldValue(value)) in known.all() {
             let name = if name == "quota-size-bytes" { "quota-backend-bytes" } else { name };
             // etcd leaves the first empty once it has data, and the second before 3.5.
             let is_omitted =
@@ -82,17 +82,18 @@ impl Logged {
 
 /// Returns a value in a form that is the same for all log formats.
 fn normalize(name: &str, value: &str) -> String {
-    if let ("heartbeat-interval" | "election-timeout", Some(time)) = (name, Value(value).duration())
+    if let ("heartbeat-interval" | "election-timeout", Some(time)) =
+        (name, FieldValue(value).duration())
     {
         return format!("{}ms", time.as_millis());
     }
-    Excerpt::new(&decode(value), Origin::Setting).to_string()
+    Excerpt::new(&decode(value), TextOrigin::Setting).to_string()
 }
 
 /// Removes the log's quoting, and joins a list with commas.
 fn decode(value: &str) -> String {
     let list = serde_json::from_str::<Vec<String>>(value);
-    list.map_or_else(|_| Value(value).text().into_owned(), |list| list.join(","))
+    list.map_or_else(|_| FieldValue(value).text().into_owned(), |list| list.join(","))
 }
 
 #[derive(Debug, Default)]
@@ -106,10 +107,10 @@ impl Tracker {
     /// Takes the settings of start number `start`, and returns those that changed.
     pub(crate) fn update(
         &mut self,
-        (index, member): (usize, &Member),
+        (index, member): (usize, &LoggedMember),
         start: u64,
-        logged: &Logged,
-        span: &Span,
+        logged: &LoggedSettings,
+        span: &LogSpan,
     ) -> Vec<SettingChange> {
         let mut changes = Vec::new();
         for (setting, value) in logged.values() {
@@ -139,7 +140,7 @@ impl Tracker {
     }
 
     /// Also gives each member the settings of its last start, whose number is in `starts`.
-    pub(crate) fn finish(self, members: &mut [Member], starts: &[u64]) -> Settings {
+    pub(crate) fn finish(self, members: &mut [LoggedMember], starts: &[u64]) -> Settings {
         for ((member, name), (value, number)) in self.values {
             if let Some(start) = members[member].last_start.as_mut()
                 && number == starts[member]
@@ -154,7 +155,7 @@ impl Tracker {
     }
 }
 
-fn differences(members: &[Member]) -> Vec<SettingDifference> {
+fn differences(members: &[LoggedMember]) -> Vec<SettingDifference> {
     let only_cluster = only(members.iter().filter_map(|member| member.cluster_id));
     let mut differences = Vec::new();
     for cluster in

@@ -8,7 +8,7 @@ use std::time::Duration;
 
 use crate::base::causes::CauseId;
 use crate::deployment::server_log::Time;
-use crate::deployment::server_log::collect::fact::{ExitSource, Fact, StartStep};
+use crate::deployment::server_log::collect::fact::{ExitSource, LogFact, StartStep};
 
 /// How long a server can still log after it was closed.
 const MAX_LAG: Duration = Duration::from_secs(10);
@@ -26,16 +26,16 @@ pub(crate) struct Throwaways(BTreeMap<usize, Attempt>);
 
 impl Throwaways {
     /// Takes the facts in time order, and returns whether `fact` concerns the real member.
-    pub(crate) fn admit(&mut self, log: usize, fact: &mut Fact, time: Time) -> bool {
+    pub(crate) fn admit(&mut self, log: usize, fact: &mut LogFact, time: Time) -> bool {
         match fact {
-            Fact::ThrowawayStart => _ = self.0.insert(log, Attempt::default()),
-            Fact::Start { step: StartStep::Process | StartStep::Server, .. } => {
+            LogFact::ThrowawayStart => _ = self.0.insert(log, Attempt::default()),
+            LogFact::Start { step: StartStep::Process | StartStep::Server, .. } => {
                 _ = self.0.remove(&log)
             }
             _ => {}
         }
         let Some(attempt) = self.0.get_mut(&log) else { return true };
-        if let Fact::Exit(exit) = fact {
+        if let LogFact::Exit(exit) = fact {
             if attempt.has_result {
                 // The real etcd of RKE2 is a Pod, which outlives the program that started it.
                 return exit.source == ExitSource::Record;
@@ -44,7 +44,7 @@ impl Throwaways {
             attempt.has_result = true;
             return true;
         }
-        if matches!(fact, Fact::Closing) {
+        if matches!(fact, LogFact::Closing) {
             attempt.closed.get_or_insert(time);
             return false;
         }
@@ -52,11 +52,11 @@ impl Throwaways {
             return true;
         }
         match fact {
-            Fact::Ready => {
+            LogFact::Ready => {
                 attempt.has_result = true;
                 false
             }
-            Fact::Symptom(symptom) => {
+            LogFact::Symptom(symptom) => {
                 !attempt.has_result && symptom.subject.kind == CauseId::UnknownError
             }
             _ => false,

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use crate::deployment::server_log::report::{Event, EventKind};
+use crate::deployment::server_log::report::{EventKind, LogEvent};
 
 /// Restarts that are further apart are no loop. The kubelet waits for up to five minutes.
 pub(crate) const MAX_LOOP_PERIOD: Duration = Duration::from_secs(15 * 60);
@@ -33,7 +33,7 @@ impl EventKind {
 }
 
 /// Returns whether a process began soon after an earlier one, and has the same rows in `events`.
-fn is_repetition(events: &[Event], earlier: &[usize], later: &[usize]) -> bool {
+fn is_repetition(events: &[LogEvent], earlier: &[usize], later: &[usize]) -> bool {
     let text = |row: &usize| {
         let event = &events[*row];
         (event.kind != EventKind::Election).then_some(&event.text)
@@ -43,7 +43,7 @@ fn is_repetition(events: &[Event], earlier: &[usize], later: &[usize]) -> bool {
 }
 
 /// Folds a member's consecutive processes into one row if each started and ended in the same way.
-pub(crate) fn fold_loops(mut events: Vec<Event>) -> Vec<Event> {
+pub(crate) fn fold_loops(mut events: Vec<LogEvent>) -> Vec<LogEvent> {
     // The rows of each process, by member. A single member also elects itself at each start.
     let mut processes = BTreeMap::<String, Vec<Vec<usize>>>::new();
     for (row, event) in events.iter().enumerate() {

@@ -2,8 +2,8 @@
 
 use std::time::Duration;
 
-use super::fields::{Value, pick};
-use super::record::{Format, Record};
+use super::fields::{FieldValue, pick};
+use super::record::{LogRecord, RecordFormat};
 use crate::base::go;
 
 const FIELDS: [&str; 6] =
@@ -11,7 +11,7 @@ const FIELDS: [&str; 6] =
 /// The number of fields in the default format of 3.4. Only the last one can contain a comma.
 const PLAIN_FIELDS: usize = 9;
 
-pub(crate) struct Call<'a> {
+pub(crate) struct LoggedCall<'a> {
     pub(crate) took: Duration,
     pub(crate) remote: &'a str,
     pub(crate) method: &'a str,
@@ -20,23 +20,23 @@ pub(crate) struct Call<'a> {
     pub(crate) content: &'a str,
 }
 
-impl<'a> Call<'a> {
-    pub(crate) fn is_in(record: &Record<'_>) -> bool {
+impl<'a> LoggedCall<'a> {
+    pub(crate) fn is_in(record: &LogRecord<'_>) -> bool {
         match record.format {
-            Format::Zap => record.message == "request stats",
+            RecordFormat::Zap => record.message == "request stats",
             _ => record.message.starts_with("start time = "),
         }
     }
 
     /// Returns `None` if the record is truncated.
-    pub(crate) fn parse(record: &Record<'a>) -> Option<Self> {
+    pub(crate) fn parse(record: &LogRecord<'a>) -> Option<Self> {
         let [took, remote, method, request, response, content] = match record.format {
-            Format::Zap if !record.fields.0.trim_ascii_end().ends_with('}') => return None,
-            Format::Zap => record.fields.get(FIELDS),
+            RecordFormat::Zap if !record.fields.0.trim_ascii_end().ends_with('}') => return None,
+            RecordFormat::Zap => record.fields.get(FIELDS),
             _ => {
                 let fields = record.message.splitn(PLAIN_FIELDS, ',');
                 let fields = fields.filter_map(|field| field.split_once('='));
-                pick(fields.map(|(name, value)| (name.trim(), Value(value.trim()))), FIELDS)
+                pick(fields.map(|(name, value)| (name.trim(), FieldValue(value.trim()))), FIELDS)
             }
         };
         let nanos = go::flags::duration(took.text().as_bytes()).ok()?;

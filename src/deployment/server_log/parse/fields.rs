@@ -7,9 +7,9 @@ use std::time::Duration;
 
 /// The value of a field, with its escapes and without its quotes. A missing field is empty.
 #[derive(Debug, Clone, Copy, Default)]
-pub(crate) struct Value<'a>(pub(crate) &'a str);
+pub(crate) struct FieldValue<'a>(pub(crate) &'a str);
 
-impl<'a> Value<'a> {
+impl<'a> FieldValue<'a> {
     pub(crate) fn is_empty(self) -> bool {
         self.0.is_empty()
     }
@@ -39,17 +39,17 @@ impl<'a> Value<'a> {
 
 /// The remaining members of an object. Iteration ends before a value that is incomplete.
 #[derive(Debug, Clone, Default)]
-pub(crate) struct Members<'a>(pub(crate) &'a str);
+pub(crate) struct ObjectMembers<'a>(pub(crate) &'a str);
 
-impl<'a> Members<'a> {
+impl<'a> ObjectMembers<'a> {
     /// Finds several members in one pass.
-    pub(crate) fn get<const N: usize>(&self, names: [&str; N]) -> [Value<'a>; N] {
+    pub(crate) fn get<const N: usize>(&self, names: [&str; N]) -> [FieldValue<'a>; N] {
         pick(self.clone(), names)
     }
 }
 
-impl<'a> Iterator for Members<'a> {
-    type Item = (&'a str, Value<'a>);
+impl<'a> Iterator for ObjectMembers<'a> {
+    type Item = (&'a str, FieldValue<'a>);
 
     fn next(&mut self) -> Option<Self::Item> {
         let start = self.0.bytes().position(|byte| !matches!(byte, b'{' | b',' | b' '))?;
@@ -60,17 +60,17 @@ impl<'a> Iterator for Members<'a> {
             None => rest.split_at(unquoted_length(rest)?),
         };
         self.0 = rest;
-        Some((name, Value(value)))
+        Some((name, FieldValue(value)))
     }
 }
 
 /// Returns the value of each of `names`.
 #[inline]
 pub(crate) fn pick<'a, const N: usize>(
-    fields: impl Iterator<Item = (&'a str, Value<'a>)>,
+    fields: impl Iterator<Item = (&'a str, FieldValue<'a>)>,
     names: [&str; N],
-) -> [Value<'a>; N] {
-    let mut values = [Value::default(); N];
+) -> [FieldValue<'a>; N] {
+    let mut values = [FieldValue::default(); N];
     let found = fields.filter_map(|(name, it)| Some((names.iter().position(|n| *n == name)?, it)));
     for (index, value) in found.take(N) {
         values[index] = value;

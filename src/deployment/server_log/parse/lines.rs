@@ -4,13 +4,13 @@ use std::borrow::Cow;
 use std::io::{self, BufRead};
 
 use super::quoted::starts_json;
-use super::record::Record;
+use super::record::LogRecord;
 
 /// Longer lines are skipped and counted.
 pub(crate) const MAX_LINE_BYTES: usize = 1 << 20;
 
 #[derive(Debug, Clone, Copy)]
-pub(crate) enum Line<'a> {
+pub(crate) enum RawLine<'a> {
     /// A line, or the rest of one after its pieces.
     Text(&'a str),
     /// A piece of a long line of JSON. An export can have all its entries in one line.
@@ -21,7 +21,7 @@ pub(crate) enum Line<'a> {
 pub(crate) fn for_each_line(
     mut input: impl BufRead,
     terminator: u8,
-    mut visit: impl FnMut(Line<'_>),
+    mut visit: impl FnMut(RawLine<'_>),
 ) -> io::Result<()> {
     let mut partial = Vec::new();
     let mut has_pieces = false;
@@ -48,7 +48,7 @@ pub(crate) fn for_each_line(
             && (has_pieces || is_export(&partial))
             && let Some(end) = last_comma(&partial)
         {
-            visit(Line::Piece(&clean(&partial[..end])));
+            visit(RawLine::Piece(&clean(&partial[..end])));
             partial.drain(..end);
             has_pieces = true;
         }
@@ -70,13 +70,17 @@ fn append(partial: &mut Vec<u8>, bytes: &[u8]) {
     }
 }
 
-fn emit(line: &[u8], visit: &mut impl FnMut(Line<'_>)) {
-    if line.len() > MAX_LINE_BYTES { visit(Line::TooLong) } else { visit(Line::Text(&clean(line))) }
+fn emit(line: &[u8], visit: &mut impl FnMut(RawLine<'_>)) {
+    if line.len() > MAX_LINE_BYTES {
+        visit(RawLine::TooLong)
+    } else {
+        visit(RawLine::Text(&clean(line)))
+    }
 }
 
 fn is_export(line: &[u8]) -> bool {
     let line = clean(line);
-    starts_json(&line) && Record::parse(&line).is_none()
+    starts_json(&line) && LogRecord::parse(&line).is_none()
 }
 
 /// Finds the last comma that is not inside a string.

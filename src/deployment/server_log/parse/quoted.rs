@@ -6,10 +6,10 @@
 
 use csv_core::{ReadFieldResult, Reader, ReaderBuilder};
 
-use super::fields::{Value, split_string};
+use super::fields::{FieldValue, split_string};
 use super::labels::Labels;
 use super::lines::MAX_LINE_BYTES;
-use super::record::Record;
+use super::record::LogRecord;
 use super::wrapper::holds_record;
 use crate::base::excerpt::truncate;
 
@@ -94,7 +94,7 @@ impl Search {
                     };
                     if rest.trim_ascii_start().starts_with(':') {
                         self.set_name(string);
-                    } else if !self.string(&Value(string).text(), line) {
+                    } else if !self.string(&FieldValue(string).text(), line) {
                         self.scalar(&text[..string.len() + 2]);
                     }
                     rest
@@ -198,7 +198,7 @@ impl Search {
             return;
         };
         fields.push('}');
-        if start == self.pending.len() && Record::parse(&fields).is_some() {
+        if start == self.pending.len() && LogRecord::parse(&fields).is_some() {
             self.push(fields, line);
             // etcd has fields such as `host` too.
             labels = if labels.has_pod() { labels } else { Labels::default() };
@@ -266,7 +266,7 @@ impl Table {
             let delimiter = line[..at].bytes().last().unwrap_or(b',');
             let cell = &line[at + 1..];
             let is_row = b",;\t".contains(&delimiter)
-                && (cell.starts_with("{\"\"") || Record::parse(cell).is_some());
+                && (cell.starts_with("{\"\"") || LogRecord::parse(cell).is_some());
             is_row.then(|| Self::new(delimiter))
         })
     }

@@ -9,12 +9,12 @@
 
 use std::borrow::Cow;
 
-use super::fields::{Members, Value, split_string};
-use crate::base::excerpt::{Excerpt, Origin};
+use super::fields::{FieldValue, ObjectMembers, split_string};
+use crate::base::excerpt::{Excerpt, TextOrigin};
 use crate::deployment::server_log::Time;
 
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
-pub(crate) enum Format {
+pub(crate) enum RecordFormat {
     Zap,
     /// Local time without a zone.
     Capnslog,
@@ -26,7 +26,7 @@ pub(crate) enum Format {
 }
 
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
-pub(crate) enum Level {
+pub(crate) enum RecordLevel {
     #[default]
     Info,
     Warning,
@@ -35,7 +35,7 @@ pub(crate) enum Level {
     Fatal,
 }
 
-impl Level {
+impl RecordLevel {
     fn named(name: &str) -> Option<Self> {
         Some(match name {
             "debug" | "info" | "DEBUG" | "INFO" | "D" | "I" | "N" => Self::Info,
@@ -48,17 +48,17 @@ impl Level {
 }
 
 #[derive(Debug, Default)]
-pub(crate) struct Record<'a> {
-    pub(crate) format: Format,
+pub(crate) struct LogRecord<'a> {
+    pub(crate) format: RecordFormat,
     pub(crate) time: Option<Time>,
-    pub(crate) level: Level,
+    pub(crate) level: RecordLevel,
     /// The source file or the package.
     pub(crate) caller: &'a str,
     pub(crate) message: &'a str,
-    pub(crate) fields: Members<'a>,
+    pub(crate) fields: ObjectMembers<'a>,
 }
 
-impl<'a> Record<'a> {
+impl<'a> LogRecord<'a> {
     /// Parses a record at the very start of `text`.
     pub(crate) fn parse(text: &'a str) -> Option<Self> {
         match text.as_bytes().first()? {
@@ -83,22 +83,22 @@ impl<'a> Record<'a> {
         let (caller, rest) = split_string(rest.strip_prefix(r#"","caller":""#)?)?;
         let rest = rest.strip_prefix(r#","msg":""#)?;
         let (message, rest) = split_string(rest).unwrap_or((rest, ""));
-        let level = Level::named(level)?;
-        let fields = Members(rest);
-        Some(Self { format: Format::Zap, time: Some(time), level, caller, message, fields })
+        let level = RecordLevel::named(level)?;
+        let fields = ObjectMembers(rest);
+        Some(Self { format: RecordFormat::Zap, time: Some(time), level, caller, message, fields })
     }
 
     fn any_json(text: &'a str) -> Option<Self> {
-        let fields = Members(text);
+        let fields = ObjectMembers(text);
         let [level, ts, caller, message] =
             fields.get(["level", "ts", "caller", "msg"]).map(|value| value.0);
         if message.is_empty() {
             return None;
         }
-        let level = Level::named(level)?;
+        let level = RecordLevel::named(level)?;
         let time =
             Time::split(ts).map(|(time, _)| time).or_else(|| Time::from_seconds(ts.parse().ok()?));
-        Some(Self { format: Format::Zap, time, level, caller, message, fields })
+        Some(Self { format: RecordFormat::Zap, time, level, caller, message, fields })
     }
 
     /// Accepts spaces between the columns, because a terminal turns tabs into spaces.
@@ -107,34 +107,41 @@ impl<'a> Record<'a> {
         if level.len() <= 1 {
             return None;
         }
-        let level = Level::named(level)?;
+        let level = RecordLevel::named(level)?;
         let first = split_word(rest);
         let is_caller = |(word, _): &(&str, &str)| word.contains(".go:") || word.contains(".rs:");
         let (caller, rest) = [first, split_word(first.1)].into_iter().find(is_caller)?;
         let (message, fields) = rest.split_at(rest.find("{\"").unwrap_or(rest.len()));
         let message = message.trim();
-        let fields = Members(fields);
-        Some(Self { format: Format::Zap, time: None, level, caller, message, fields })
+        let fields = ObjectMembers(fields);
+        Some(Self { format: RecordFormat::Zap, time: None, level, caller, message, fields })
     }
 
     fn capnslog(text: &'a str) -> Option<Self> {
         let (level, rest) = split_word(text);
         let rest = rest.strip_prefix("| ")?;
         let (caller, message) = rest.split_once(": ").unwrap_or(("", rest));
-        let level = Level::named(level)?;
-        Some(Self { format: Format::Capnslog, level, caller, message, ..Self::default() })
+        let level = RecordLevel::named(level)?;
+        Some(Self { format: RecordFormat::Capnslog, level, caller, message, ..Self::default() })
     }
 
     fn raft(text: &'a str) -> Option<Self> {
         let (time, rest) = Time::split(text)?;
         let (word, message) = split_word(rest);
         // Only a panic has no level.
-        let (level, message) = match word.strip_suffix(':').and_then(Level::named) {
+        let (level, message) = match word.strip_suffix(':').and_then(RecordLevel::named) {
             Some(level) => (level, message),
-            None => (Level::Fatal, rest.trim_start()),
+            None => (RecordLevel::Fatal, rest.trim_start()),
         };
         let time = Some(time);
-        Some(Self { format: Format::Raft, time, level, caller: "raft", message, ..Self::default() })
+        Some(Self {
+            format: RecordFormat::Raft,
+            time,
+            level,
+            caller: "raft",
+            message,
+            ..Self::default()
+        })
     }
 
     /// Returns whether the caller is part of a server. Other programs use the same formats.
@@ -143,7 +150,8 @@ impl<'a> Record<'a> {
         let (package, file) = self.caller.split_at(end.unwrap_or(self.caller.len()));
         let is_one_of = |names: &[&str]| {
             let name = file.rsplit('/').next().unwrap_or_default();
-            self.format == Format::Capnslog || names.iter().any(|start| name.starts_with(start))
+            self.format == RecordFormat::Capnslog
+                || names.iter().any(|start| name.starts_with(start))
         };
         match package {
             "etcdserver" | "etcdmain" | "etcdhttp" | "embed" | "raft" | "rafthttp"
@@ -171,7 +179,7 @@ impl<'a> Record<'a> {
             "storage" => is_one_of(&["backend.", "quota.", "storage.", "util."]),
             "transport" => is_one_of(&["listener"]),
             "version" => is_one_of(&["downgrade.", "manager.", "monitor."]),
-            "pkg" | "compactor" | "discovery" => self.format == Format::Capnslog,
+            "pkg" | "compactor" | "discovery" => self.format == RecordFormat::Capnslog,
             // The raft module and etcd's client share this directory name.
             "v3" => is_one_of(&["raft.", "node.", "log.", "log_unstable."]),
             // `ekd`
@@ -188,7 +196,7 @@ impl<'a> Record<'a> {
 
     /// Returns the message without the escapes of JSON.
     pub(crate) fn text(&self) -> Cow<'a, str> {
-        Value(self.message).text()
+        FieldValue(self.message).text()
     }
 
     /// Returns the field that explains the message. No other field may be shown.
@@ -222,10 +230,10 @@ pub(crate) fn split_word(text: &str) -> (&str, &str) {
     }
 }
 
-impl Format {
+impl RecordFormat {
     /// Quotes a message that has no rule. zap has the values of a message in its fields.
     pub(crate) fn quote(self, message: &str) -> Excerpt {
         let is_fixed = self == Self::Zap && !message.contains(['=', ':']);
-        Excerpt::new(message, if is_fixed { Origin::Message } else { Origin::Unknown })
+        Excerpt::new(message, if is_fixed { TextOrigin::Message } else { TextOrigin::Unknown })
     }
 }

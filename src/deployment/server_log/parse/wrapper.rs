@@ -6,11 +6,11 @@
 use std::net::IpAddr;
 use std::rc::Rc;
 
-use super::fields::{Members, Value, split_string};
+use super::fields::{FieldValue, ObjectMembers, split_string};
 use super::labels::Labels;
-use super::lines::{Line, MAX_LINE_BYTES};
+use super::lines::{MAX_LINE_BYTES, RawLine};
 use super::quoted::{Quoted, Search, Table, starts_json};
-use super::record::{Record, split_word};
+use super::record::{LogRecord, split_word};
 use crate::deployment::server_log::attribute::writers::file_family;
 use crate::deployment::server_log::classify::crash::Crash;
 use crate::deployment::server_log::time::Stamp;
@@ -21,7 +21,7 @@ const MAX_PREFIX_BYTES: usize = 512;
 const MAX_DEPTH: usize = 4;
 
 #[derive(Debug, Clone, Copy, Default)]
-pub(crate) struct Prefix<'a> {
+pub(crate) struct LinePrefix<'a> {
     /// The host, Pod or container.
     pub(crate) source: &'a str,
     /// syslog's name for the program.
@@ -32,15 +32,15 @@ pub(crate) struct Prefix<'a> {
 }
 
 #[derive(Debug)]
-pub(crate) enum Content<'a> {
-    Record(Record<'a>),
+pub(crate) enum LineContent<'a> {
+    Record(LogRecord<'a>),
     Text(&'a str),
     /// A line of an export that quotes nothing.
     Markup,
     TooLong,
 }
 
-type Visit<'v> = &'v mut dyn FnMut(Prefix<'_>, Content<'_>);
+type Visit<'v> = &'v mut dyn FnMut(LinePrefix<'_>, LineContent<'_>);
 
 #[derive(Debug, Default)]
 pub(crate) struct Unwrapper {
@@ -60,28 +60,28 @@ pub(crate) struct Unwrapper {
 
 impl Unwrapper {
     /// Calls `visit` for each log line that is complete after `line`.
-    pub(crate) fn line(&mut self, line: Line<'_>, visit: Visit<'_>) {
+    pub(crate) fn line(&mut self, line: RawLine<'_>, visit: Visit<'_>) {
         if self.parts.is_empty() && !self.table.as_ref().is_some_and(Table::is_continued) {
             self.first = self.count + 1;
         }
         let section = self.section.clone();
         let source = section.as_deref().unwrap_or_default();
-        let prefix = Prefix { source, line: self.first, ..Prefix::default() };
-        let is_rest = std::mem::replace(&mut self.has_pieces, matches!(line, Line::Piece(_)));
+        let prefix = LinePrefix { source, line: self.first, ..LinePrefix::default() };
+        let is_rest = std::mem::replace(&mut self.has_pieces, matches!(line, RawLine::Piece(_)));
         if !self.has_pieces {
             self.count += 1;
         }
         match line {
-            Line::Text(text) if !is_rest => self.whole_line(text, prefix, visit),
-            Line::Text(text) | Line::Piece(text) => self.search.json(text, self.first),
-            Line::TooLong => visit(prefix, Content::TooLong),
+            RawLine::Text(text) if !is_rest => self.whole_line(text, prefix, visit),
+            RawLine::Text(text) | RawLine::Piece(text) => self.search.json(text, self.first),
+            RawLine::TooLong => visit(prefix, LineContent::TooLong),
         }
         self.visit_found(prefix, visit);
     }
 
     /// Visits the lines that wait for a part that is missing.
     pub(crate) fn finish(&mut self, visit: Visit<'_>) {
-        let prefix = Prefix { line: self.first, ..Prefix::default() };
+        let prefix = LinePrefix { line: self.first, ..LinePrefix::default() };
         if let Some(mut table) = self.table.take().filter(Table::is_continued) {
             let cells = table.take_row();
             self.search.row(&table.headings, &cells, self.first);
@@ -91,7 +91,7 @@ impl Unwrapper {
         self.join("", true, prefix, 0, visit);
     }
 
-    fn whole_line(&mut self, line: &str, prefix: Prefix<'_>, visit: Visit<'_>) {
+    fn whole_line(&mut self, line: &str, prefix: LinePrefix<'_>, visit: Visit<'_>) {
         let before = self.search.count;
         let in_row = self.table.as_ref().is_some_and(Table::is_continued);
         if self.search.is_continued_by(line) {
@@ -99,7 +99,7 @@ impl Unwrapper {
         } else {
             self.search.finish(self.first);
             self.visit_found(prefix, visit);
-            if !in_row && let Some(record) = Record::parse(line) {
+            if !in_row && let Some(record) = LogRecord::parse(line) {
                 return visit_record(line, record, prefix, visit);
             } else if let Some(source) = section_source(line) {
                 self.section = Some(source.into());
@@ -122,7 +122,7 @@ impl Unwrapper {
         if self.search.count == before {
             visit(
                 prefix,
-                if line.starts_with("{\"") { Content::Text(line) } else { Content::Markup },
+                if line.starts_with("{\"") { LineContent::Text(line) } else { LineContent::Markup },
             );
         }
     }
@@ -143,7 +143,7 @@ impl Unwrapper {
         true
     }
 
-    fn visit_found(&mut self, prefix: Prefix<'_>, visit: Visit<'_>) {
+    fn visit_found(&mut self, prefix: LinePrefix<'_>, visit: Visit<'_>) {
         self.search.limit_memory();
         if !self.search.found.is_empty() {
             let found = std::mem::take(&mut self.search.found);
@@ -154,13 +154,13 @@ impl Unwrapper {
     fn visit_quoted(
         &mut self,
         found: Vec<Quoted>,
-        outer: Prefix<'_>,
+        outer: LinePrefix<'_>,
         depth: usize,
         visit: Visit<'_>,
     ) {
         for Quoted { text, labels, line } in found {
             let source = labels.source();
-            let prefix = Prefix {
+            let prefix = LinePrefix {
                 source: if source.is_empty() { outer.source } else { &source },
                 program: if labels.program().is_empty() { outer.program } else { labels.program() },
                 stamp: labels.stamp.or(outer.stamp),
@@ -173,14 +173,14 @@ impl Unwrapper {
     fn unwrap<'a>(
         &mut self,
         line: &'a str,
-        mut prefix: Prefix<'a>,
+        mut prefix: LinePrefix<'a>,
         depth: usize,
         visit: Visit<'_>,
     ) {
         let mut text = line;
         while depth <= MAX_DEPTH && line.len() - text.len() < MAX_PREFIX_BYTES {
             text = text.trim_ascii_start();
-            if let Some(record) = Record::parse(text) {
+            if let Some(record) = LogRecord::parse(text) {
                 return visit_record(text, record, prefix, visit);
             }
             if let Some((labels, rest)) = Labels::split_set(text) {
@@ -204,14 +204,14 @@ impl Unwrapper {
                 && fields.split(' ').any(|field| field == "component=etcd")
             {
                 prefix.program = "etcd";
-                return self.unwrap(&Value(quoted).text(), prefix, depth + 1, visit);
+                return self.unwrap(&FieldValue(quoted).text(), prefix, depth + 1, visit);
             }
             match prefix.take_element(text) {
                 Some(rest) => text = rest,
                 None => break,
             }
         }
-        let (unknown, content) = search(text).unwrap_or(("", Content::Text(text)));
+        let (unknown, content) = search(text).unwrap_or(("", LineContent::Text(text)));
         if prefix.source.is_empty() {
             prefix.source = leading_names(unknown);
         }
@@ -222,7 +222,7 @@ impl Unwrapper {
     fn envelope<'a>(
         &mut self,
         text: &'a str,
-        mut prefix: Prefix<'a>,
+        mut prefix: LinePrefix<'a>,
         depth: usize,
         visit: Visit<'_>,
     ) {
@@ -236,7 +236,7 @@ impl Unwrapper {
         search.json(text, prefix.line);
         search.finish(prefix.line);
         if search.found.is_empty() {
-            visit(prefix, Content::Text(text));
+            visit(prefix, LineContent::Text(text));
         }
         self.visit_quoted(search.found, prefix, depth, visit);
     }
@@ -245,7 +245,7 @@ impl Unwrapper {
         &mut self,
         part: &str,
         is_last: bool,
-        prefix: Prefix<'_>,
+        prefix: LinePrefix<'_>,
         depth: usize,
         visit: Visit<'_>,
     ) {
@@ -257,14 +257,14 @@ impl Unwrapper {
         }
         if is_last {
             match std::mem::take(&mut self.parts) {
-                line if line.len() > MAX_LINE_BYTES => visit(prefix, Content::TooLong),
+                line if line.len() > MAX_LINE_BYTES => visit(prefix, LineContent::TooLong),
                 line => self.unwrap(&line, prefix, depth + 1, visit),
             }
         }
     }
 }
 
-impl<'a> Prefix<'a> {
+impl<'a> LinePrefix<'a> {
     /// Takes one of `TIME`, `TIME host program[pid]:`, `name |`, `[pod/name]` and `ADDRESS:`.
     fn take_element(&mut self, text: &'a str) -> Option<&'a str> {
         if let Some((stamp, rest)) = Stamp::split(text) {
@@ -311,9 +311,9 @@ pub(crate) fn logrus_message(text: &str) -> Option<(&str, &str)> {
 }
 
 /// Returns the text and the time of an entry of Docker, which splits long lines.
-fn docker_entry(text: &str) -> Option<[Value<'_>; 2]> {
-    let mut entry = text.starts_with(r#"{"log":""#).then_some([Value::default(); 2])?;
-    for (name, value) in Members(text) {
+fn docker_entry(text: &str) -> Option<[FieldValue<'_>; 2]> {
+    let mut entry = text.starts_with(r#"{"log":""#).then_some([FieldValue::default(); 2])?;
+    for (name, value) in ObjectMembers(text) {
         match name {
             "log" => entry[0] = value,
             "time" => entry[1] = value,
@@ -343,33 +343,36 @@ fn section_source(line: &str) -> Option<String> {
 }
 
 /// A collector can add its fields to the record itself. It then reorders them, or appends an object.
-fn visit_record(text: &str, record: Record<'_>, prefix: Prefix<'_>, visit: Visit<'_>) {
+fn visit_record(text: &str, record: LogRecord<'_>, prefix: LinePrefix<'_>, visit: Visit<'_>) {
     let is_rewritten = record.fields.0.len() == text.len() || text.ends_with("}}");
     if is_rewritten
         && text.contains("pod")
         && let labels = Search::labels_of(text)
         && labels.has_pod()
     {
-        return visit(Prefix { source: &labels.source(), ..prefix }, Content::Record(record));
+        return visit(
+            LinePrefix { source: &labels.source(), ..prefix },
+            LineContent::Record(record),
+        );
     }
-    visit(prefix, Content::Record(record));
+    visit(prefix, LineContent::Record(record));
 }
 
 /// Returns whether a string holds a record or a crash, which may be quoted once more.
 pub(crate) fn holds_record(text: &str) -> bool {
-    Record::parse(text).is_some() || search(text).is_some() || text.contains(r#"{\"level\":"#)
+    LogRecord::parse(text).is_some() || search(text).is_some() || text.contains(r#"{\"level\":"#)
 }
 
 /// Finds a record or a Go crash after an unknown prefix, and returns both.
-fn search(text: &str) -> Option<(&str, Content<'_>)> {
+fn search(text: &str) -> Option<(&str, LineContent<'_>)> {
     let bytes = text.as_bytes();
     (0..bytes.len().min(MAX_PREFIX_BYTES)).find_map(|at| {
         let content = match bytes[at..] {
             [b'{', b'"', b'l', ..] | [b'2', b'0', ..] | [b'r', b'a', ..] => {
-                Content::Record(Record::parse(&text[at..])?)
+                LineContent::Record(LogRecord::parse(&text[at..])?)
             }
             [b'p' | b'f' | b'i' | b'S', ..] if Crash::starts_at(&text[at..]) => {
-                Content::Text(&text[at..])
+                LineContent::Text(&text[at..])
             }
             _ => return None,
         };

@@ -7,14 +7,14 @@ use serde_json::json;
 
 use super::certificates::expire_server_certificate;
 use super::metrics::sampled;
-use super::{Gateway, State, Survey, causes, cluster, diagnose, lines, parse_target};
+use super::{ClusterSurvey, Gateway, State, causes, cluster, diagnose, lines, parse_target};
 use crate::base::excerpt::Url;
 use crate::client::Cause;
 use crate::keys::analysis::LeaseSpace;
 
-type Change = fn(&mut Survey);
+type Change = fn(&mut ClusterSurvey);
 
-fn first(survey: &mut Survey) -> &mut State {
+fn first(survey: &mut ClusterSurvey) -> &mut State {
     survey.members[0].state.as_mut().unwrap()
 }
 

@@ -7,9 +7,9 @@ use rcgen::{
     KeyPair,
 };
 
-use super::{DAY, NOW, Survey, causes, cluster, diagnose, lines, problem_lines};
+use super::{ClusterSurvey, DAY, NOW, causes, cluster, diagnose, lines, problem_lines};
 use crate::base::excerpt::Url;
-use crate::base::tls::{Chain, Handshake};
+use crate::base::tls::{CertificateChain, Handshake};
 use crate::doctor::cluster::most_urgent;
 
 struct Authority(CertifiedIssuer<'static, KeyPair>);
@@ -38,10 +38,10 @@ impl Authority {
         let leaf = params.signed_by(&KeyPair::generate().unwrap(), &self.0).unwrap();
         let (_, own) = x509_parser::parse_x509_certificate(self.0.der()).unwrap();
         let client_authorities = Some(vec![own.subject().as_raw().to_vec()]);
-        Handshake { chain: Chain::new(vec![leaf.into()]).unwrap(), client_authorities }
+        Handshake { chain: CertificateChain::new(vec![leaf.into()]).unwrap(), client_authorities }
     }
 
-    fn cluster(&self, data: &str, change: Change) -> Survey {
+    fn cluster(&self, data: &str, change: Change) -> ClusterSurvey {
         let mut survey = cluster(data);
         for member in &mut survey.members {
             member.peer_urls = vec![Url::new(format!("https://{}:2380", member.name))];
@@ -52,7 +52,7 @@ impl Authority {
 }
 
 /// Gives m3 a server certificate that expires in this number of days.
-pub(super) fn expire_server_certificate(survey: &mut Survey, days: i64) {
+pub(super) fn expire_server_certificate(survey: &mut ClusterSurvey, days: i64) {
     let handshake = Authority::new("ca").handshake("m3", |it| expire_in(it, days));
     survey.members[2].server_certificate = Some(handshake.chain);
 }
@@ -122,7 +122,7 @@ fn setups_that_etcd_accepts_get_no_warning() {
         params.distinguished_name.push(DnType::OrganizationName, "etcd");
         expire_in(&mut params, -1);
         let leaf = params.self_signed(&KeyPair::generate().unwrap()).unwrap();
-        let chain = Chain::new(vec![leaf.into()]).unwrap();
+        let chain = CertificateChain::new(vec![leaf.into()]).unwrap();
         member.peer_port.handshake = Some(Handshake { chain, client_authorities: None });
     }
     assert_eq!(problem_lines(&survey), "", "--peer-auto-tls");

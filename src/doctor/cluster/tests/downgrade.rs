@@ -1,15 +1,15 @@
 //! The findings during a downgrade.
 
-use super::{Survey, cluster, diagnose, lines, problem_lines};
+use super::{ClusterSurvey, cluster, diagnose, lines, problem_lines};
 use crate::base::release::EtcdVersion;
-use crate::doctor::cluster::downgrade::Downgrade;
+use crate::doctor::cluster::downgrade::DowngradeState;
 
-fn downgrading(versions: [&str; 3]) -> Survey {
+fn downgrading(versions: [&str; 3]) -> ClusterSurvey {
     let mut survey = cluster("aaa");
     for (member, version) in survey.members.iter_mut().zip(versions) {
         member.state.as_mut().unwrap().status.version = version.to_owned();
     }
-    survey.downgrade = Downgrade::InProgress { target: Some(EtcdVersion::new(3, 5)) };
+    survey.downgrade = DowngradeState::InProgress { target: Some(EtcdVersion::new(3, 5)) };
     survey
 }
 
@@ -26,11 +26,11 @@ fn mixed_versions_of_a_downgrade_are_not_an_unfinished_upgrade() {
 
 #[test]
 fn replacement_ends_the_downgrade_before_it_adds_a_member() {
-    let plan = |survey: &Survey| diagnose(survey).remove(0).repair.unwrap().text(" ");
+    let plan = |survey: &ClusterSurvey| diagnose(survey).remove(0).repair.unwrap().text(" ");
     let mut survey = cluster("aa-");
     assert!(!plan(&survey).contains("downgrade cancel"));
 
-    survey.downgrade = Downgrade::InProgress { target: Some(EtcdVersion::new(3, 6)) };
+    survey.downgrade = DowngradeState::InProgress { target: Some(EtcdVersion::new(3, 6)) };
     let plan = plan(&survey);
     let (before, _) = plan.split_once("Add m3 as a learner").expect(&plan);
     assert!(before.contains("downgrade cancel"), "{plan}");
@@ -48,7 +48,7 @@ fn upgrade_is_not_allowed_during_a_downgrade() {
     let report = lines(&survey);
     assert!(report.contains("error upgrade: cannot upgrade from 3.6.14 to 3.5"), "{report}");
 
-    survey.downgrade = Downgrade::Unknown("permission denied".to_owned());
+    survey.downgrade = DowngradeState::Unknown("permission denied".to_owned());
     let report = lines(&survey);
     assert!(report.contains("ok versions: 3.6.14 (not checked: whether a downgrade"), "{report}");
     assert!(report.contains("skipped upgrade: cannot tell whether a downgrade"), "{report}");

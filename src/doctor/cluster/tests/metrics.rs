@@ -4,9 +4,9 @@ use std::time::Duration;
 
 use tokio::time::Instant;
 
-use super::{DAY, NOW, Survey, cluster, diagnose, lines, problem_lines};
+use super::{ClusterSurvey, DAY, NOW, cluster, diagnose, lines, problem_lines};
 use crate::doctor::cluster::most_urgent;
-use crate::ops::survey::{Liveness, Metrics};
+use crate::ops::survey::{Liveness, MemberMetrics};
 
 /// What a member has counted since its start.
 #[derive(Clone)]
@@ -62,7 +62,7 @@ type Change = fn(&mut Counters);
 
 /// Returns the metrics of a member that was healthy for a month, except for `past`. Then
 /// `present` happens during a sample of two seconds.
-pub(super) fn sampled(past: impl Fn(&mut Counters), present: Change) -> Metrics {
+pub(super) fn sampled(past: impl Fn(&mut Counters), present: Change) -> MemberMetrics {
     let mut counters = Counters {
         uptime: 30 * DAY,
         fsyncs: vec![0.001; 2000],
@@ -77,14 +77,14 @@ pub(super) fn sampled(past: impl Fn(&mut Counters), present: Change) -> Metrics 
     };
     past(&mut counters);
     let start = Instant::now();
-    let mut metrics = Metrics::new(counters.page(), start);
+    let mut metrics = MemberMetrics::new(counters.page(), start);
     counters.received_bytes += 900;
     present(&mut counters);
-    metrics.advance(Metrics::new(counters.page(), start + Duration::from_secs(2)));
+    metrics.advance(MemberMetrics::new(counters.page(), start + Duration::from_secs(2)));
     metrics
 }
 
-fn with_leader(past: Change, present: Change) -> Survey {
+fn with_leader(past: Change, present: Change) -> ClusterSurvey {
     let mut survey = cluster("aaa");
     survey.members[0].metrics = Some(sampled(past, present));
     survey.members[0].state.as_mut().unwrap().status.raft_term = 50;
@@ -199,7 +199,7 @@ fn ok_says_what_was_measured() {
 }
 
 /// Returns a cluster that goes on while m3 serves no read and syncs nothing. No message of m3 arrives.
-fn with_silent_follower() -> Survey {
+fn with_silent_follower() -> ClusterSurvey {
     let mut survey = cluster("aaa");
     survey.members[0].metrics = Some(sampled(|m| m.unheard = 3, |m| m.fsyncs.push(0.001)));
     survey.members[1].metrics = Some(sampled(|m| m.unheard = 3, |_| {}));
@@ -209,7 +209,7 @@ fn with_silent_follower() -> Survey {
 
 #[test]
 fn member_that_answers_heartbeats_has_no_stuck_disk() {
-    let blames_disk = |survey: &Survey| problem_lines(survey).contains("no fsync ended");
+    let blames_disk = |survey: &ClusterSurvey| problem_lines(survey).contains("no fsync ended");
     let mut survey = with_silent_follower();
     let pending: Change = |m| m.other_lines = "etcd_server_proposals_pending 3";
     survey.members[2].metrics = Some(sampled(pending, |m| m.sent_bytes = 120));
@@ -235,7 +235,7 @@ fn waiting_writes_are_a_warning_unless_a_probe_is_committed() {
 #[test]
 fn hung_disk_is_fixed_before_the_reads_that_it_blocks() {
     let mut survey = with_silent_follower();
-    let first = |survey: &Survey| most_urgent(&diagnose(survey)).unwrap().message.clone();
+    let first = |survey: &ClusterSurvey| most_urgent(&diagnose(survey)).unwrap().message.clone();
     assert!(first(&survey).starts_with("the disk of m3 may be stuck"));
     survey.members[2].metrics = Some(sampled(|_| {}, |m| m.received_bytes = 0));
     assert_eq!(first(&survey), "m3 receives nothing from the leader m1");

@@ -11,13 +11,13 @@ use super::compare::shortfall;
 use super::gateway::Gateway;
 use super::ports::PeerPort;
 use super::survey::State;
-use super::{Finding, LocalCertificates, Member, Survey};
+use super::{ClusterFinding, ClusterSurvey, LocalCertificates, SurveyedMember};
 use crate::base::excerpt::Url;
-use crate::doctor::Severity;
+use crate::doctor::DoctorSeverity;
 use crate::doctor::agreement::Relation;
-use crate::doctor::repair::{Procedure, Route};
+use crate::doctor::repair::{CommandRoute, Procedure};
 use crate::doctor::upgrade::parse_target;
-use crate::ops::survey::{Liveness, Metrics};
+use crate::ops::survey::{Liveness, MemberMetrics};
 use crate::pb::etcdserverpb::{self as pb, ResponseHeader, StatusResponse};
 
 const DAY: i64 = 86_400;
@@ -28,12 +28,12 @@ type Fault = fn(&mut State);
 
 /// Returns a cluster that m1 leads, with one member per character of `data`. Equal letters stand
 /// for equal data, `-` for a dead member, `?` for a failed hash and `L` for a learner.
-fn cluster(data: &str) -> Survey {
+fn cluster(data: &str) -> ClusterSurvey {
     let running = Vec::from_iter((1..).zip(data.chars()).filter(|it| it.1 != '-').map(|it| it.0));
     cluster_with(data, || metrics::sampled(|m| m.peers.clone_from(&running), |_| {}))
 }
 
-fn cluster_with(data: &str, metrics: impl Fn() -> Metrics) -> Survey {
+fn cluster_with(data: &str, metrics: impl Fn() -> MemberMetrics) -> ClusterSurvey {
     let members = (1..).zip(data.chars());
     let member = |(id, kind)| {
         let state = State {
@@ -50,7 +50,7 @@ fn cluster_with(data: &str, metrics: impl Fn() -> Metrics) -> Survey {
             gateway: Some(Gateway::Serving),
             ..State::default()
         };
-        Member {
+        SurveyedMember {
             id,
             name: format!("m{id}"),
             endpoint: Url::default(),
@@ -71,10 +71,13 @@ fn cluster_with(data: &str, metrics: impl Fn() -> Metrics) -> Survey {
             state: if kind == '-' { Err("refused".to_owned()) } else { Ok(state) },
         }
     };
-    let mut survey = Survey { members: members.clone().map(member).collect(), ..Survey::default() };
+    let mut survey = ClusterSurvey {
+        members: members.clone().map(member).collect(),
+        ..ClusterSurvey::default()
+    };
     survey.comparison.obstacle = data.contains('?').then(|| "cannot hash m3: denied".to_owned());
     let hashed = members.filter(|(_, kind)| kind.is_lowercase());
-    let entry = |member: &Member| pb::Member {
+    let entry = |member: &SurveyedMember| pb::Member {
         id: member.id,
         name: member.name.clone(),
         peer_ur_ls: member.peer_urls.iter().map(Url::to_string).collect(),
@@ -102,41 +105,44 @@ fn cluster_with(data: &str, metrics: impl Fn() -> Metrics) -> Survey {
     survey
 }
 
-fn diagnose(survey: &Survey) -> Vec<Finding> {
+fn diagnose(survey: &ClusterSurvey) -> Vec<ClusterFinding> {
     super::diagnose(survey, &LocalCertificates::default(), NOW)
 }
 
 /// Returns the identifiers of the errors and warnings.
-fn causes(survey: &Survey) -> Vec<String> {
+fn causes(survey: &ClusterSurvey) -> Vec<String> {
     let causes = Vec::from_iter(diagnose(survey).iter().filter_map(|found| found.cause));
     serde_json::from_value(serde_json::json!(causes)).unwrap()
 }
 
-fn lines(survey: &Survey) -> String {
-    let line = |it: &Finding| format!("{} {}: {}", it.severity.name(), it.check_name(), it.message);
+fn lines(survey: &ClusterSurvey) -> String {
+    let line =
+        |it: &ClusterFinding| format!("{} {}: {}", it.severity.name(), it.check_name(), it.message);
     diagnose(survey).iter().map(line).collect::<Vec<_>>().join("\n")
 }
 
-fn problem_lines(survey: &Survey) -> String {
+fn problem_lines(survey: &ClusterSurvey) -> String {
     let is_problem = |line: &&str| line.starts_with("warning") || line.starts_with("error");
     lines(survey).lines().filter(is_problem).collect::<Vec<_>>().join("\n")
 }
 
 /// Returns the findings that are not `Ok` after `fault` changes the third member.
-fn problems(fault: Fault) -> Vec<Finding> {
+fn problems(fault: Fault) -> Vec<ClusterFinding> {
     let mut survey = cluster("aaa");
     fault(survey.members[2].state.as_mut().unwrap());
     let findings = diagnose(&survey).into_iter();
-    findings.filter(|it| it.severity != Severity::Ok && it.check_name() != "certificates").collect()
+    findings
+        .filter(|it| it.severity != DoctorSeverity::Ok && it.check_name() != "certificates")
+        .collect()
 }
 
 /// Applies `fault` to every member, and lists each advised command as `command @member-IDs`.
 fn plan(data: &str, fault: impl Fn(&mut State)) -> String {
     let mut survey = cluster(data);
     survey.members.iter_mut().flat_map(|member| &mut member.state).for_each(fault);
-    let route = |_: &_, via: &[u64]| Route {
+    let route = |_: &_, via: &[u64]| CommandRoute {
         target: format!("@{}", via.iter().map(u64::to_string).collect::<String>()),
-        ..Route::default()
+        ..CommandRoute::default()
     };
     let repairs: Vec<_> =
         diagnose(&survey).into_iter().filter_map(|it| Some(it.repair?.finish(&route))).collect();
@@ -156,7 +162,7 @@ fn plan(data: &str, fault: impl Fn(&mut State)) -> String {
 
 #[test]
 fn each_fault_has_one_finding() {
-    use Severity::{Error, Skipped, Warning};
+    use DoctorSeverity::{Error, Skipped, Warning};
     assert_eq!(problems(|_| {}), []);
     let cases: [(Fault, _, _); 15] = [
         (
@@ -212,9 +218,12 @@ fn member_that_serves_no_read_does_not_count_toward_the_quorum() {
     assert_eq!(
         found,
         [
-            (Severity::Warning, "2 of 3 voters are active; one more failure stops the cluster"),
             (
-                Severity::Error,
+                DoctorSeverity::Warning,
+                "2 of 3 voters are active; one more failure stops the cluster"
+            ),
+            (
+                DoctorSeverity::Error,
                 "m3 has a leader, but serves no linearizable read: no response within 5 s"
             ),
         ]
@@ -228,8 +237,11 @@ fn member_that_serves_reads_but_fails_the_probe_does_not_count() {
     assert_eq!(
         found,
         [
-            (Severity::Warning, "2 of 3 voters are active; one more failure stops the cluster"),
-            (Severity::Error, "reads work on m3, but a request through raft fails: timeout"),
+            (
+                DoctorSeverity::Warning,
+                "2 of 3 voters are active; one more failure stops the cluster"
+            ),
+            (DoctorSeverity::Error, "reads work on m3, but a request through raft fails: timeout"),
         ]
     );
 }
@@ -259,9 +271,10 @@ fn plan_advises_waiting_only_if_that_gives_a_quorum() {
     {
         let mut survey = cluster(data);
         survey.missing_entries.insert(3, 40);
-        let finding = Finding::new(super::Check::Hashes, Severity::Error, "");
+        let finding = ClusterFinding::new(super::ClusterCheck::Hashes, DoctorSeverity::Error, "");
         let plan = super::membership::replace(finding, &survey, &[&survey.members[1]], "").repair;
-        let text = format!("{:?}", plan.unwrap().finish(&|_: &_, _: &[u64]| Route::default()));
+        let text =
+            format!("{:?}", plan.unwrap().finish(&|_: &_, _: &[u64]| CommandRoute::default()));
         assert!(text.contains(remedy), "{text}");
     }
 }
@@ -299,7 +312,7 @@ fn ready_learner_is_a_warning_with_a_cause_if_a_voter_is_missing() {
     for data in ["aL", "aaL", "aaaaL"] {
         let findings = diagnose(&cluster(data));
         let found = findings.iter().find(|it| it.check_name() == "quorum").unwrap();
-        assert_eq!(found.severity, Severity::Warning, "{data}");
+        assert_eq!(found.severity, DoctorSeverity::Warning, "{data}");
         assert_eq!(found.cause, Some(crate::base::causes::CauseId::FragileQuorum), "{data}");
     }
 }
@@ -316,7 +329,7 @@ fn learner_that_names_a_dead_leader_hides_no_lost_quorum() {
 fn listed_voter_that_learns_is_named_and_not_counted() {
     let mut survey = cluster("aaa");
     let page = "etcd_server_is_learner 1\n".to_owned();
-    survey.members[2].metrics = Some(Metrics::new(page, tokio::time::Instant::now()));
+    survey.members[2].metrics = Some(MemberMetrics::new(page, tokio::time::Instant::now()));
     assert_eq!(
         problem_lines(&survey),
         "warning quorum: 2 of 2 voters are active; the cluster tolerates no failure\n\
@@ -327,7 +340,7 @@ fn listed_voter_that_learns_is_named_and_not_counted() {
 
 #[test]
 fn closed_peer_urls_are_no_fault_if_the_voters_reach_each_other() {
-    for (data, expected) in [("aaa", Severity::Skipped), ("a-", Severity::Warning)] {
+    for (data, expected) in [("aaa", DoctorSeverity::Skipped), ("a-", DoctorSeverity::Warning)] {
         let mut survey = cluster(data);
         for member in &mut survey.members {
             member.peer_port.connection = Some(Err("refused".to_owned()));
@@ -351,8 +364,8 @@ fn one_closed_peer_url_is_a_warning() {
 #[test]
 fn later_fixes_are_a_warning_only_below_the_production_minimum() {
     for (version, severity, text) in [
-        ("3.5.1", Severity::Warning, "can drop committed writes (fixed in 3.5.3)"),
-        ("3.5.21", Severity::Ok, "can corrupt data (fixed in 3.5.23)"),
+        ("3.5.1", DoctorSeverity::Warning, "can drop committed writes (fixed in 3.5.3)"),
+        ("3.5.21", DoctorSeverity::Ok, "can corrupt data (fixed in 3.5.23)"),
     ] {
         let mut survey = cluster("a");
         survey.members[0].state.as_mut().unwrap().status.version = version.to_owned();
@@ -380,7 +393,9 @@ fn upgrade_needs_a_recent_patch_of_the_previous_minor_version() {
             state.status.version = version.to_owned();
         }
         let mut found = diagnose(&survey);
-        found.retain(|found| found.check_name() == "upgrade" && found.severity == Severity::Error);
+        found.retain(|found| {
+            found.check_name() == "upgrade" && found.severity == DoctorSeverity::Error
+        });
         assert_eq!(found.len(), usize::from(expected.is_some()), "{version}: {found:?}");
         assert!(expected.is_none_or(|text| format!("{found:?}").contains(text)), "{found:?}");
     }
@@ -388,7 +403,7 @@ fn upgrade_needs_a_recent_patch_of_the_previous_minor_version() {
 
 #[test]
 fn quorum_and_hashes_state_what_is_known() {
-    use Severity::{Error, Ok, Warning};
+    use DoctorSeverity::{Error, Ok, Warning};
     for (data, check, severity, text) in [
         ("a", "quorum", Ok, "tolerates no failure"),
         ("aa", "quorum", Warning, "tolerates no failure"),

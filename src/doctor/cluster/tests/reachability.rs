@@ -5,14 +5,14 @@ use std::time::Duration;
 use tokio::time::Instant;
 
 use super::metrics::{Counters, sampled};
-use super::{Member, cluster, diagnose, problem_lines};
+use super::{SurveyedMember, cluster, diagnose, problem_lines};
 use crate::base::excerpt::Url;
 use crate::client::Cause;
-use crate::ops::survey::Metrics;
+use crate::ops::survey::MemberMetrics;
 
 #[test]
 fn only_a_member_that_may_be_lost_is_replaced() {
-    type Evidence = fn(&mut Member);
+    type Evidence = fn(&mut SurveyedMember);
     let nothing: Evidence = |_| {};
     let peer_port_answers: Evidence = |m| m.peer_port.cluster_id = Some(0);
     let time = Duration::from_secs(5);
@@ -99,7 +99,7 @@ fn zombie_is_named_and_never_removed() {
 fn defragmenting_member_is_named() {
     let mut survey = cluster("aa-");
     let page = "etcd_disk_defrag_inflight 1\n".to_owned();
-    survey.members[2].metrics = Some(Metrics::new(page, Instant::now()));
+    survey.members[2].metrics = Some(MemberMetrics::new(page, Instant::now()));
     survey.members[2].cause = Some(Cause::Pending(Duration::from_secs(5)));
     let found = diagnose(&survey).remove(0);
     assert!(found.message.starts_with("m3 defragments") && found.removes.is_empty(), "{found:?}");

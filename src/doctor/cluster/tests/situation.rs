@@ -4,13 +4,13 @@ use std::time::Duration;
 
 use tokio::time::Instant;
 
-use super::{Metrics, Survey, Url, cluster_with};
+use super::{ClusterSurvey, MemberMetrics, Url, cluster_with};
 use crate::client::Cause;
-use crate::doctor::cluster::{Finding, integrity, membership, reachability, space};
+use crate::doctor::cluster::{ClusterFinding, integrity, membership, reachability, space};
 use crate::doctor::model::{Fault, IN_USE, Run, SIZE, Situation};
 use crate::doctor::repair::FreeBytes;
 
-pub(in crate::doctor) fn survey(situation: &Situation) -> Survey {
+pub(in crate::doctor) fn survey(situation: &Situation) -> ClusterSurvey {
     let letter = |(at, run): (usize, &Run)| match run {
         Run::Answers if at == 0 && matches!(situation.fault, Fault::Diverged | Fault::Ahead) => 'b',
         Run::Answers => 'a',
@@ -20,7 +20,7 @@ pub(in crate::doctor) fn survey(situation: &Situation) -> Survey {
     let letters: String = situation.members.iter().enumerate().map(letter).collect();
     let link = |peer| format!("etcd_network_active_peers{{Remote=\"{peer}\"}} 1\n");
     let page = String::from_iter((1..=letters.len()).map(link)) + "grpc_server_started_total 1\n";
-    let mut survey = cluster_with(&letters, || Metrics::new(page.clone(), Instant::now()));
+    let mut survey = cluster_with(&letters, || MemberMetrics::new(page.clone(), Instant::now()));
     let first = |wanted| situation.members.iter().position(|run| *run == wanted);
     let leader = match first(Run::Answers).or(first(Run::Silent)) {
         Some(at) if situation.has_quorum() => at as u64 + 1,
@@ -61,7 +61,7 @@ pub(in crate::doctor) fn survey(situation: &Situation) -> Survey {
 }
 
 /// Runs the checks that print a repair for `fault`.
-pub(in crate::doctor) fn findings(survey: &Survey, fault: Fault) -> Vec<Finding> {
+pub(in crate::doctor) fn findings(survey: &ClusterSurvey, fault: Fault) -> Vec<ClusterFinding> {
     match fault {
         Fault::Full => Vec::from_iter(space::nospace_alarm(survey)),
         Fault::Diverged | Fault::Ahead => vec![integrity::hashes(survey)],

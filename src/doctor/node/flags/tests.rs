@@ -4,8 +4,8 @@ use std::fs;
 
 use super::*;
 use crate::deployment::server_log::Time;
-use crate::deployment::{self, Root, Settings};
-use crate::doctor::node::Node;
+use crate::deployment::{self, MemberSettings, NodeRoot};
+use crate::doctor::node::NodeEvidence;
 use crate::inspect::Opening;
 
 const RECORD: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/fixtures/config-keys.txt");
@@ -26,19 +26,19 @@ const UNKNOWN_RULES: [&str; 8] = [
 ];
 
 /// Reads a file that has a key, as the record spells it, beside two valid ones.
-fn load(key: &str, value: &str) -> Settings {
+fn load(key: &str, value: &str) -> MemberSettings {
     let mut text = "name: default\nmax-wals: 5".to_owned();
     for (depth, name) in key.split('.').enumerate() {
         text += &format!("\n{}{name}:", "  ".repeat(depth));
     }
     let file = tempfile::NamedTempFile::new().unwrap();
     fs::write(&file, format!("{text} {value}\n")).unwrap();
-    deployment::load(file.path(), &Root::default()).unwrap()
+    deployment::load(file.path(), &NodeRoot::default()).unwrap()
 }
 
 /// Returns the findings about the settings for each version.
-fn judge(settings: &Settings, versions: &[Option<EtcdVersion>]) -> Vec<Findings> {
-    let node = Node {
+fn judge(settings: &MemberSettings, versions: &[Option<EtcdVersion>]) -> Vec<Findings> {
+    let node = NodeEvidence {
         settings,
         log: None,
         starter_errors: &[],
@@ -52,7 +52,7 @@ fn judge(settings: &Settings, versions: &[Option<EtcdVersion>]) -> Vec<Findings>
         now: Time::now(),
     };
     let mut data = Ok(None);
-    let member = Member::new(&node, None, &mut data, &mut Findings::default());
+    let member = ExaminedMember::new(&node, None, &mut data, &mut Findings::default());
     let check_version = |version: &Option<EtcdVersion>| {
         let mut found = Findings::default();
         let is_exact = version.is_some();

@@ -4,7 +4,8 @@ use super::*;
 use crate::base::container::manifest::Manifest;
 use crate::base::container::recorded;
 use crate::doctor::repair::{
-    Identity, Member, MemberState, Presence, Repair, Replace, Restore, Route,
+    ClusterRestore, CommandRoute, MemberIdentity, MemberPresence, MemberState, Repair,
+    RepairMember, Replace,
 };
 
 fn pod(owner: &str, container: &Value) -> Pod {
@@ -23,8 +24,8 @@ fn managed_member_gets_no_membership_commands() {
         ("ReplicaSet", json!({"command": ["sh", "-c", "exec etcd --name $HOSTNAME"]}), false),
         ("ReplicaSet", json!({"command": ["/usr/local/bin/etcd"]}), false),
     ] {
-        let member = Member {
-            identity: Identity::new(None, &[], false),
+        let member = RepairMember {
+            identity: MemberIdentity::new(None, &[], false),
             site: site(&pod(owner, &container), None),
             state: Default::default(),
         };
@@ -66,9 +67,12 @@ fn cluster_state_changes_where_the_template_sets_it() {
 #[test]
 fn recorded_stateful_set_gives_the_claim_the_replicas_and_the_strategy() {
     let pod = recorded::pod("etcd-1");
-    assert_eq!(Storage::of_pod(&pod, Some("/data".as_ref())), Storage::Lasting);
-    assert_ne!(Storage::of_pod(&pod, Some("/tmp".as_ref())), Storage::Lasting);
-    assert_ne!(Storage::of_pod(&recorded::pod("no-secret"), None), Storage::Lasting);
+    assert_eq!(DataPersistence::of_pod(&pod, Some("/data".as_ref())), DataPersistence::Lasting);
+    assert_ne!(DataPersistence::of_pod(&pod, Some("/tmp".as_ref())), DataPersistence::Lasting);
+    assert_ne!(
+        DataPersistence::of_pod(&recorded::pod("no-secret"), None),
+        DataPersistence::Lasting
+    );
     let set = StatefulSet { pod, name: "etcd".into(), spec: recorded::stateful_set().spec };
     assert_eq!(set.claims(), ["data-etcd-1"]);
     assert!(format!("{:?}", set.stop()).contains("--replicas=0"));
@@ -85,18 +89,18 @@ fn recorded_stateful_set_gives_the_claim_the_replicas_and_the_strategy() {
     );
 }
 
-fn printed(presence: Presence, repair: impl Fn(Member) -> Repair<'static>) -> String {
+fn printed(presence: MemberPresence, repair: impl Fn(RepairMember) -> Repair<'static>) -> String {
     let set = StatefulSet {
         pod: recorded::pod("etcd-1"),
         name: "etcd".into(),
         spec: recorded::stateful_set().spec,
     };
-    let member = Member {
-        identity: Identity::new(Some("etcd-1"), &[], false),
+    let member = RepairMember {
+        identity: MemberIdentity::new(Some("etcd-1"), &[], false),
         site: Site { deployment: Deployment::StatefulSet(Box::new(set)), ..Site::default() },
         state: MemberState { presence, ..MemberState::default() },
     };
-    let plan = repair(member).plan().finish(&|_, _| Route::default());
+    let plan = repair(member).plan().finish(&|_, _| CommandRoute::default());
     Vec::from_iter(plan.steps().flat_map(|it| it.commands.clone())).join("\n")
 }
 
@@ -106,9 +110,10 @@ fn running_pod_is_saved_and_compared_instead_of_stopped() {
         Repair::Replace(Replace { remove: vec![(member, "1".into())], ..Replace::default() })
     };
     assert!(
-        printed(Presence::Down, remove).starts_with("ekctl member remove 1 --wait=1m --if-safe")
+        printed(MemberPresence::Down, remove)
+            .starts_with("ekctl member remove 1 --wait=1m --if-safe")
     );
-    let plan = printed(Presence::Answers, remove);
+    let plan = printed(MemberPresence::Answers, remove);
     let expected = [
         "ekctl snapshot save backup-etcd-1.db --force",
         "ekctl diff backup-etcd-1.db --removed --force",
@@ -120,8 +125,8 @@ fn running_pod_is_saved_and_compared_instead_of_stopped() {
 
 #[test]
 fn restore_leaves_the_revision_to_the_doctor_of_the_volume() {
-    let plan = printed(Presence::Down, |member| {
-        Repair::Restore(Box::new(Restore {
+    let plan = printed(MemberPresence::Down, |member| {
+        Repair::Restore(Box::new(ClusterRestore {
             member,
             salvage: None,
             token: None,

@@ -1,22 +1,23 @@
 //! Holds a copy of some keys, so that the browser's threads can read a source that they cannot share.
 
-use super::{Listing, Page, Store, Update};
+use super::{BrowseStore, ChildrenPage, ChildrenRequest, Update};
 use crate::keys::analysis::{
-    Deletions, Fetch, KeyHistory, NO_PROGRESS, OnProgress, Selector, Source, SourceError, Stream,
+    Deletions, Fetch, KeyHistory, KeySelector, KeySource, NO_PROGRESS, OnProgress, SourceError,
+    SourceStream,
 };
 use crate::pb::mvccpb::KeyValue;
 
 const NO_HISTORY: &str = "this file has no history";
 
 pub(crate) struct MemoryStore {
-    selector: Selector,
+    selector: KeySelector,
     revision: i64,
     /// In key order.
     pairs: Vec<KeyValue>,
 }
 
 impl MemoryStore {
-    pub(crate) fn load(source: &dyn Source, selector: Selector) -> Result<Self, SourceError> {
+    pub(crate) fn load(source: &dyn KeySource, selector: KeySelector) -> Result<Self, SourceError> {
         let pairs =
             source.scan(&selector, Fetch::Values, NO_PROGRESS)?.collect::<Result<_, _>>()?;
         Ok(Self { selector, revision: source.revision(), pairs })
@@ -27,21 +28,21 @@ impl MemoryStore {
     }
 }
 
-impl Store for MemoryStore {
-    fn selector(&self) -> &Selector {
+impl BrowseStore for MemoryStore {
+    fn selector(&self) -> &KeySelector {
         &self.selector
     }
 
-    fn list(&self, listing: &Listing) -> Result<Page, SourceError> {
+    fn list(&self, listing: &ChildrenRequest) -> Result<ChildrenPage, SourceError> {
         let keys = self.starting_at(&listing.from).iter().map(|pair| &pair.key[..]);
-        Ok(Page::select(listing, keys.take_while(|key| key.starts_with(&listing.prefix))))
+        Ok(ChildrenPage::select(listing, keys.take_while(|key| key.starts_with(&listing.prefix))))
     }
 
     fn get(&self, key: &[u8]) -> Result<Option<KeyValue>, SourceError> {
         Ok(self.starting_at(key).first().filter(|pair| pair.key == key).cloned())
     }
 
-    fn source(&self) -> Result<Box<dyn Source + '_>, SourceError> {
+    fn source(&self) -> Result<Box<dyn KeySource + '_>, SourceError> {
         Ok(Box::new(self))
     }
 
@@ -50,28 +51,28 @@ impl Store for MemoryStore {
     }
 }
 
-impl Source for &MemoryStore {
+impl KeySource for &MemoryStore {
     fn revision(&self) -> i64 {
         self.revision
     }
 
     fn scan<'a>(
         &'a self,
-        selector: &'a Selector,
+        selector: &'a KeySelector,
         fetch: Fetch<'a>,
         _: OnProgress<'a>,
-    ) -> Result<Stream<'a, KeyValue>, SourceError> {
+    ) -> Result<SourceStream<'a, KeyValue>, SourceError> {
         let pairs = self.pairs.iter().filter(|pair| selector.contains(&pair.key)).cloned();
         Ok(Box::new(pairs.filter_map(move |pair| fetch.apply(pair).map(Ok))))
     }
 
-    fn changes(&self, _: &Selector, _: OnProgress<'_>) -> Result<KeyHistory<'_>, SourceError> {
+    fn changes(&self, _: &KeySelector, _: OnProgress<'_>) -> Result<KeyHistory<'_>, SourceError> {
         Err(SourceError::other(NO_HISTORY))
     }
 
     fn deleted<'a>(
         &'a self,
-        _: &'a Selector,
+        _: &'a KeySelector,
         _: OnProgress<'a>,
     ) -> Result<Deletions<'a>, SourceError> {
         Err(SourceError::other(NO_HISTORY))

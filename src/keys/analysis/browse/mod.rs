@@ -5,5 +5,5 @@ mod store;
 mod tree;
 
 pub(crate) use memory::MemoryStore;
-pub(crate) use store::{Change, Listing, Page, Store, Update};
-pub(crate) use tree::{Row, RowKind, Tree};
+pub(crate) use store::{BrowseStore, ChildrenPage, ChildrenRequest, KeyChange, Update};
+pub(crate) use tree::{BrowseTree, TreeRow, TreeRowKind};

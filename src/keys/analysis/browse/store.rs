@@ -3,19 +3,19 @@
 use std::collections::BTreeMap;
 
 use crate::format::mvcc::range_order::prefix_end;
-use crate::keys::analysis::{Selector, Source, SourceError};
+use crate::keys::analysis::{KeySelector, KeySource, SourceError};
 use crate::pb::mvccpb::KeyValue;
 
 /// A key space that can be browsed. Every method blocks, and reads the current revision.
-pub(crate) trait Store: Sync {
-    fn selector(&self) -> &Selector;
+pub(crate) trait BrowseStore: Sync {
+    fn selector(&self) -> &KeySelector;
 
     /// Lists part of a level. A page can be short, or empty, without being the last.
-    fn list(&self, listing: &Listing) -> Result<Page, SourceError>;
+    fn list(&self, listing: &ChildrenRequest) -> Result<ChildrenPage, SourceError>;
 
     fn get(&self, key: &[u8]) -> Result<Option<KeyValue>, SourceError>;
 
-    fn source(&self) -> Result<Box<dyn Source + '_>, SourceError>;
+    fn source(&self) -> Result<Box<dyn KeySource + '_>, SourceError>;
 
     /// Returns the seconds until a lease expires. A file has no clock, so it returns `None`.
     fn remaining_ttl(&self, _lease: i64) -> Option<i64> {
@@ -49,7 +49,7 @@ pub(crate) enum Update {
     Reset {
         revision: i64,
     },
-    Changes(Vec<Change>),
+    Changes(Vec<KeyChange>),
     /// The cluster responds. `behind` means that changes arrive late.
     Alive {
         revision: i64,
@@ -60,14 +60,14 @@ pub(crate) enum Update {
 }
 
 #[derive(Debug, PartialEq, Eq)]
-pub(crate) struct Change {
+pub(crate) struct KeyChange {
     pub(crate) key: Vec<u8>,
     pub(crate) deleted: bool,
 }
 
 /// A request for the children of a prefix.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) struct Listing {
+pub(crate) struct ChildrenRequest {
     pub(crate) prefix: Vec<u8>,
     /// The lowest key to consider. It starts with `prefix`.
     pub(crate) from: Vec<u8>,
@@ -89,7 +89,7 @@ impl Entry {
 }
 
 #[derive(Debug, Default)]
-pub(crate) struct Page {
+pub(crate) struct ChildrenPage {
     /// The children, by their full paths.
     pub(crate) entries: BTreeMap<Vec<u8>, Entry>,
     /// The `from` of the next page. `None` after the last page.
@@ -107,17 +107,20 @@ pub(super) fn child_of<'k>(prefix: &[u8], key: &'k [u8], delimiter: u8) -> (&'k 
     }
 }
 
-impl Page {
+impl ChildrenPage {
     /// Adds the child that leads to `key`, and moves `next` past it.
-    pub(crate) fn push(&mut self, listing: &Listing, key: &[u8]) {
+    pub(crate) fn push(&mut self, listing: &ChildrenRequest, key: &[u8]) {
         let (path, is_directory) = child_of(&listing.prefix, key, listing.delimiter);
         self.entries.insert(path.to_vec(), Entry::of(key, is_directory));
         self.next = if is_directory { prefix_end(path) } else { Some([key, b"\0"].concat()) };
     }
 
     /// Lists a level in one pass over keys in any order. Ascending order is the fastest.
-    pub(crate) fn select<'k>(listing: &Listing, keys: impl Iterator<Item = &'k [u8]>) -> Self {
-        let Listing { prefix, from, delimiter, limit } = listing;
+    pub(crate) fn select<'k>(
+        listing: &ChildrenRequest,
+        keys: impl Iterator<Item = &'k [u8]>,
+    ) -> Self {
+        let ChildrenRequest { prefix, from, delimiter, limit } = listing;
         let mut lowest = BTreeMap::new();
         let mut next: Option<&[u8]> = None;
         let mut directory: Option<&[u8]> = None;

@@ -6,7 +6,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::store::{Change, Entry, Listing, Page, child_of};
+use super::store::{ChildrenPage, ChildrenRequest, Entry, KeyChange, child_of};
 
 const PAGE_ENTRIES: usize = 200;
 /// A level keeps a sliding window of this many children.
@@ -37,7 +37,7 @@ impl Level {
 }
 
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) enum RowKind {
+pub(crate) enum TreeRowKind {
     Key,
     Directory,
     /// A placeholder for the children before the loaded ones.
@@ -48,15 +48,15 @@ pub(crate) enum RowKind {
 }
 
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) struct Row {
-    pub(crate) kind: RowKind,
+pub(crate) struct TreeRow {
+    pub(crate) kind: TreeRowKind,
     /// For a placeholder, the position at which the missing children start.
     pub(crate) path: Vec<u8>,
     pub(crate) parent_length: usize,
     pub(crate) depth: usize,
 }
 
-impl Row {
+impl TreeRow {
     pub(crate) fn parent(&self) -> &[u8] {
         &self.path[..self.parent_length]
     }
@@ -67,7 +67,7 @@ impl Row {
 }
 
 #[derive(Debug)]
-pub(crate) struct Tree {
+pub(crate) struct BrowseTree {
     pub(crate) delimiter: u8,
     levels: BTreeMap<Vec<u8>, Level>,
     expanded: BTreeSet<Vec<u8>>,
@@ -76,7 +76,7 @@ pub(crate) struct Tree {
     doubtful: BTreeMap<Vec<u8>, usize>,
 }
 
-impl Tree {
+impl BrowseTree {
     pub(crate) fn new(delimiter: u8) -> Self {
         let expanded = BTreeSet::from([Vec::new()]);
         Self { delimiter, levels: BTreeMap::new(), expanded, doubtful: BTreeMap::new() }
@@ -110,13 +110,13 @@ impl Tree {
     }
 
     /// Returns the request for the next page of a level, if it has one.
-    pub(crate) fn next_listing(&self, prefix: &[u8]) -> Option<Listing> {
+    pub(crate) fn next_listing(&self, prefix: &[u8]) -> Option<ChildrenRequest> {
         let from = match self.levels.get(prefix) {
             Some(level) if level.error.is_some() => return None,
             Some(level) => level.next.clone()?,
             None => prefix.to_vec(),
         };
-        Some(Listing {
+        Some(ChildrenRequest {
             prefix: prefix.to_vec(),
             from,
             delimiter: self.delimiter,
@@ -125,7 +125,11 @@ impl Tree {
     }
 
     /// Appends a page to its level. Ignores the page if `listing` is no longer the next request.
-    pub(crate) fn add_page(&mut self, listing: &Listing, page: Result<Page, String>) {
+    pub(crate) fn add_page(
+        &mut self,
+        listing: &ChildrenRequest,
+        page: Result<ChildrenPage, String>,
+    ) {
         let prefix = &listing.prefix;
         if self.next_listing(prefix).as_ref() != Some(listing) {
             return;
@@ -145,7 +149,7 @@ impl Tree {
     }
 
     /// Expands the directories above `target`. Returns the next request needed to load `target`.
-    pub(crate) fn reveal(&mut self, target: &[u8]) -> Option<Listing> {
+    pub(crate) fn reveal(&mut self, target: &[u8]) -> Option<ChildrenRequest> {
         let mut prefix = &target[..0];
         loop {
             self.expand(prefix);
@@ -171,7 +175,7 @@ impl Tree {
     }
 
     /// Applies a change, and calls `touched` with the path of each loaded entry that it affects.
-    pub(crate) fn apply(&mut self, change: &Change, touched: &mut dyn FnMut(&[u8])) {
+    pub(crate) fn apply(&mut self, change: &KeyChange, touched: &mut dyn FnMut(&[u8])) {
         let key = &change.key[..];
         let mut prefix = &key[..0];
         loop {
@@ -201,9 +205,9 @@ impl Tree {
     }
 
     /// Returns a request for one child of a directory that may have become empty.
-    pub(crate) fn next_check(&self, skip: &BTreeSet<Vec<u8>>) -> Option<Listing> {
+    pub(crate) fn next_check(&self, skip: &BTreeSet<Vec<u8>>) -> Option<ChildrenRequest> {
         let path = self.doubtful.keys().find(|path| !skip.contains(*path))?;
-        Some(Listing {
+        Some(ChildrenRequest {
             prefix: path.clone(),
             from: path.clone(),
             delimiter: self.delimiter,
@@ -212,7 +216,7 @@ impl Tree {
     }
 
     /// Applies the reply to a request from `next_check`. An empty page removes the directory.
-    pub(crate) fn finish_check(&mut self, path: &[u8], mut page: Page) {
+    pub(crate) fn finish_check(&mut self, path: &[u8], mut page: ChildrenPage) {
         let Some(parent_length) = self.doubtful.remove(path) else { return };
         let Some(level) = self.levels.get_mut(&path[..parent_length]) else { return };
         if level.entries.remove(path).is_some()
@@ -223,36 +227,38 @@ impl Tree {
     }
 
     /// Returns the rows of one level.
-    pub(crate) fn children(&self, prefix: &[u8], depth: usize) -> Vec<Row> {
-        let row = |kind, path: &[u8]| Row {
+    pub(crate) fn children(&self, prefix: &[u8], depth: usize) -> Vec<TreeRow> {
+        let row = |kind, path: &[u8]| TreeRow {
             kind,
             path: path.to_vec(),
             parent_length: prefix.len(),
             depth,
         };
-        let Some(level) = self.levels.get(prefix) else { return vec![row(RowKind::More, prefix)] };
+        let Some(level) = self.levels.get(prefix) else {
+            return vec![row(TreeRowKind::More, prefix)];
+        };
         let mut rows = Vec::new();
         if level.from != prefix {
-            rows.push(row(RowKind::Earlier, prefix));
+            rows.push(row(TreeRowKind::Earlier, prefix));
         }
         rows.extend(level.entries.iter().map(|(path, entry)| match entry {
-            Entry::Key => row(RowKind::Key, path),
-            Entry::Directory(_) => row(RowKind::Directory, path),
+            Entry::Key => row(TreeRowKind::Key, path),
+            Entry::Directory(_) => row(TreeRowKind::Directory, path),
         }));
         if let Some(next) = &level.next {
-            let kind = level.error.clone().map_or(RowKind::More, RowKind::Failed);
+            let kind = level.error.clone().map_or(TreeRowKind::More, TreeRowKind::Failed);
             rows.push(row(kind, next));
         }
         rows
     }
 
     /// Returns the rows of all expanded levels, in key order.
-    pub(crate) fn rows(&self) -> Vec<Row> {
+    pub(crate) fn rows(&self) -> Vec<TreeRow> {
         let mut rows = Vec::new();
         let mut pending = self.children(b"", 0);
         pending.reverse();
         while let Some(row) = pending.pop() {
-            if row.kind == RowKind::Directory && self.is_expanded(&row.path) {
+            if row.kind == TreeRowKind::Directory && self.is_expanded(&row.path) {
                 pending.extend(self.children(&row.path, row.depth + 1).into_iter().rev());
             }
             rows.push(row);
@@ -265,23 +271,26 @@ impl Tree {
 mod tests {
     use super::*;
 
-    fn list(listing: &Listing, keys: &BTreeSet<Vec<u8>>) -> Page {
-        Page::select(listing, keys.iter().rev().map(Vec::as_slice))
+    fn list(listing: &ChildrenRequest, keys: &BTreeSet<Vec<u8>>) -> ChildrenPage {
+        ChildrenPage::select(listing, keys.iter().rev().map(Vec::as_slice))
     }
 
     /// Expands and loads one more level. Returns false if nothing was left.
-    fn load(tree: &mut Tree, keys: &BTreeSet<Vec<u8>>) -> bool {
+    fn load(tree: &mut BrowseTree, keys: &BTreeSet<Vec<u8>>) -> bool {
         if let Some(check) = tree.next_check(&BTreeSet::new()) {
             tree.finish_check(&check.prefix, list(&check, keys));
             return true;
         }
         let before = tree.rows();
         for row in &before {
-            if row.kind == RowKind::Directory {
+            if row.kind == TreeRowKind::Directory {
                 tree.expand(&row.path);
-            } else if row.kind == RowKind::More {
+            } else if row.kind == TreeRowKind::More {
                 let listing = tree.next_listing(row.parent()).unwrap();
-                tree.add_page(&listing, Ok(list(&Listing { limit: 2, ..listing.clone() }, keys)));
+                tree.add_page(
+                    &listing,
+                    Ok(list(&ChildrenRequest { limit: 2, ..listing.clone() }, keys)),
+                );
             }
         }
         tree.rows() != before
@@ -291,7 +300,7 @@ mod tests {
     fn tree_converges_when_changes_arrive_after_newer_pages() {
         for seed in 0..200 {
             let mut random = fastrand::Rng::with_seed(seed);
-            let mut tree = Tree::new(b'/');
+            let mut tree = BrowseTree::new(b'/');
             let mut keys = BTreeSet::new();
             let mut late = Vec::new();
             for _ in 0..80 {
@@ -302,7 +311,7 @@ mod tests {
                     _ => key,
                 };
                 let deleted = !keys.insert(key.clone()) && keys.remove(&key);
-                late.push(Change { key, deleted });
+                late.push(KeyChange { key, deleted });
                 match random.u8(..4) {
                     0 => _ = load(&mut tree, &keys),
                     1 => late
@@ -314,7 +323,7 @@ mod tests {
             late.iter().for_each(|change| tree.apply(change, &mut |_| ()));
             while load(&mut tree, &keys) {}
             let (found, rest): (Vec<_>, Vec<_>) =
-                tree.rows().into_iter().partition(|row| row.kind == RowKind::Key);
+                tree.rows().into_iter().partition(|row| row.kind == TreeRowKind::Key);
             assert!(found.iter().map(|row| &row.path).eq(&keys), "seed {seed}");
             assert!(
                 rest.iter().all(|row| keys.iter().any(|key| key.starts_with(&row.path))),
@@ -325,10 +334,13 @@ mod tests {
 
     #[test]
     fn level_stays_bounded_while_keys_are_added() {
-        let mut tree = Tree::new(b'/');
+        let mut tree = BrowseTree::new(b'/');
         load(&mut tree, &BTreeSet::new());
         for number in 0..2 * MAX_ENTRIES {
-            tree.apply(&Change { key: format!("{number:05}").into(), deleted: false }, &mut |_| ());
+            tree.apply(
+                &KeyChange { key: format!("{number:05}").into(), deleted: false },
+                &mut |_| (),
+            );
         }
         assert_eq!(tree.rows().len(), MAX_ENTRIES + 1);
         assert_eq!(tree.next_listing(b"").unwrap().from, b"05000");

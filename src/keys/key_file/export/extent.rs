@@ -3,9 +3,9 @@
 use base64::prelude::{BASE64_STANDARD, Engine as _};
 use serde::{Deserialize, Serialize};
 
-use crate::keys::analysis::{Glob, ObjectFilter, Patterns, Selector};
+use crate::keys::analysis::{Glob, KeySelector, ObjectFilter, Patterns};
 use crate::keys::key_file::seed::KeyFile;
-use crate::keys::kubernetes::{ResourceName, Root};
+use crate::keys::kubernetes::{KubernetesRoot, ResourceName};
 
 /// The keys that are in every selection. An export of an export has two.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
@@ -52,7 +52,7 @@ impl Extent {
         Self(vec![Selection { partial: true, ..Selection::default() }])
     }
 
-    pub(crate) fn narrowed_to(mut self, selector: &Selector) -> Self {
+    pub(crate) fn narrowed_to(mut self, selector: &KeySelector) -> Self {
         if !selector.is_all() {
             self.0.push(Selection::of(selector));
         }
@@ -71,11 +71,11 @@ impl Extent {
 }
 
 impl Selection {
-    fn of(selector: &Selector) -> Self {
+    fn of(selector: &KeySelector) -> Self {
         let ObjectFilter { root, namespaces, resources } = selector.objects();
         let Patterns { globs, exclusions } = selector.patterns();
         let has_own_root = selector.objects().is_set()
-            && !root.prefixes().eq(Root::for_prefixes(selector.prefixes()).prefixes());
+            && !root.prefixes().eq(KubernetesRoot::for_prefixes(selector.prefixes()).prefixes());
         Self {
             prefix: encode(selector.prefixes()),
             exact_key: encode(selector.without_patterns().exact_keys()),
@@ -89,7 +89,7 @@ impl Selection {
     }
 
     /// Returns `None` if no key is known to be selected.
-    fn selector(&self) -> Option<Selector> {
+    fn selector(&self) -> Option<KeySelector> {
         if self.partial {
             return None;
         }
@@ -99,8 +99,8 @@ impl Selection {
         let prefixes = decode(&self.prefix)?;
         let objects = ObjectFilter {
             root: match decode(&self.k8s_root)? {
-                roots if roots.is_empty() => Root::for_prefixes(&prefixes),
-                roots => Root::new(roots),
+                roots if roots.is_empty() => KubernetesRoot::for_prefixes(&prefixes),
+                roots => KubernetesRoot::new(roots),
             },
             namespaces: names(&self.namespace)?,
             resources: names(&self.resource)?.iter().map(|name| ResourceName::new(name)).collect(),
@@ -111,7 +111,7 @@ impl Selection {
             globs: globs.collect::<Option<_>>()?,
             exclusions: exclusions.collect::<Option<_>>()?,
         };
-        Some(Selector::new(prefixes, decode(&self.exact_key)?, objects).matching(patterns))
+        Some(KeySelector::new(prefixes, decode(&self.exact_key)?, objects).matching(patterns))
     }
 }
 

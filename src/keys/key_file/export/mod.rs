@@ -18,5 +18,5 @@ pub(crate) use extent::Extent;
 pub(crate) use get_output::GetOutput;
 pub(crate) use line::SIGNATURE;
 pub(crate) use reader::{MAX_RECORD_BYTES, ReadError, fuzz};
-pub(crate) use validated::{Pairs, ValidatedExport};
-pub(crate) use writer::{ExportSummary, LeaseTtls, Writer};
+pub(crate) use validated::{ExportPairs, ValidatedExport};
+pub(crate) use writer::{ExportSummary, ExportWriter, LeaseTtls};

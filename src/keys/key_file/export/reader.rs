@@ -200,12 +200,12 @@ pub(crate) fn fuzz(data: &[u8]) {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::keys::key_file::export::Writer;
+    use crate::keys::key_file::export::ExportWriter;
 
     fn export(pair: &KeyValue) -> String {
         let mut out = Vec::new();
         let mut writer =
-            Writer::begin(&mut out, 5, Extent::default(), &|_| Ok(Vec::new())).unwrap();
+            ExportWriter::begin(&mut out, 5, Extent::default(), &|_| Ok(Vec::new())).unwrap();
         writer.key(pair, None, false).unwrap();
         writer.finish().unwrap();
         String::from_utf8(out).unwrap()

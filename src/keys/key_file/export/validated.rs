@@ -16,7 +16,7 @@ const BUFFER_BYTES: usize = 1 << 16;
 /// The buffer size for reading a single record.
 const RECORD_BUFFER_BYTES: usize = 1 << 10;
 
-pub(crate) type Pairs<'a> = Box<dyn Iterator<Item = Result<KeyValue, ReadError>> + 'a>;
+pub(crate) type ExportPairs<'a> = Box<dyn Iterator<Item = Result<KeyValue, ReadError>> + 'a>;
 
 /// An export in which every line is valid and no key appears twice.
 #[derive(Debug)]
@@ -98,14 +98,14 @@ impl ValidatedExport {
     }
 
     /// Reads the keys again, in file order. The caller must stop at the first error.
-    pub(crate) fn pairs(&self) -> Pairs<'_> {
+    pub(crate) fn pairs(&self) -> ExportPairs<'_> {
         let mut reader = rewind(&self.file, self.verify);
         Box::new(std::iter::from_fn(move || next_pair(&mut reader).transpose()))
     }
 
     /// Like [`ValidatedExport::pairs`], in key order. Sorting holds the keys in memory, but not the
     /// values.
-    pub(crate) fn sorted_pairs(&self) -> Result<Pairs<'_>, ReadError> {
+    pub(crate) fn sorted_pairs(&self) -> Result<ExportPairs<'_>, ReadError> {
         if self.is_sorted {
             return Ok(self.pairs());
         }

@@ -26,8 +26,8 @@ pub(crate) type LeaseTtls<'a> = &'a dyn Fn(&[i64]) -> Result<Vec<Option<i64>>, S
 /// Key lines wait for their leases up to this size, so that the leases are looked up together.
 const MAX_PENDING_BYTES: usize = 1 << 20;
 
-/// An export in progress. Import rejects the output unless [`Writer::finish`] ran.
-pub(crate) struct Writer<'w> {
+/// An export in progress. Import rejects the output unless [`ExportWriter::finish`] ran.
+pub(crate) struct ExportWriter<'w> {
     out: &'w mut dyn Write,
     lease_ttls: LeaseTtls<'w>,
     /// The lines that are not written yet.
@@ -39,7 +39,7 @@ pub(crate) struct Writer<'w> {
     summary: ExportSummary,
 }
 
-impl<'w> Writer<'w> {
+impl<'w> ExportWriter<'w> {
     pub(crate) fn begin(
         out: &'w mut dyn Write,
         revision: i64,

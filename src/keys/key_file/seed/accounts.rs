@@ -5,8 +5,8 @@ use std::fmt::Display;
 
 use bytes::Bytes;
 
-use super::{Error, Password, Range};
-use crate::base::text::yaml::{Entry, Node};
+use super::{Error, Password, PermissionRange};
+use crate::base::text::yaml::{YamlEntry, YamlNode};
 use crate::format::mvcc::range_order::prefix_end;
 use crate::pb::authpb::{Permission, permission};
 
@@ -17,34 +17,34 @@ pub(super) const ROOT: &str = "root";
 const UNSORTED_RANGE: &str = "range-end must sort after key";
 
 #[derive(Default)]
-pub(crate) struct Role {
+pub(crate) struct SeedRole {
     pub(crate) line: Option<usize>,
     pub(crate) name: String,
     pub(crate) permissions: Vec<Permission>,
     /// The ranges among `permissions` that must not be granted, each with its error. Older etcd
     /// releases store such ranges, so an export can have them.
-    pub(crate) invalid_ranges: Vec<(Range, Error)>,
+    pub(crate) invalid_ranges: Vec<(PermissionRange, Error)>,
 }
 
-pub(crate) struct User {
+pub(crate) struct SeedUser {
     pub(crate) line: Option<usize>,
     pub(crate) name: String,
     pub(crate) password: Password,
     pub(crate) roles: Vec<String>,
 }
 
-impl User {
+impl SeedUser {
     /// Returns the error `user "NAME" PREDICATE` at the user's line.
     pub(crate) fn error(&self, predicate: impl Display) -> Error {
         Error::new(self.line, format!("user {:?} {predicate}", self.name))
     }
 }
 
-fn name(entry: &Entry) -> Result<String, Error> {
+fn name(entry: &YamlEntry) -> Result<String, Error> {
     String::from_utf8(entry.name.to_vec()).map_err(|_| entry.value.error("the name is not UTF-8"))
 }
 
-pub(super) fn role(entry: &Entry) -> Result<Role, Error> {
+pub(super) fn role(entry: &YamlEntry) -> Result<SeedRole, Error> {
     let mut permissions = Vec::new();
     let mut lines = HashMap::new();
     let mut invalid_ranges = Vec::new();
@@ -58,14 +58,14 @@ pub(super) fn role(entry: &Entry) -> Result<Role, Error> {
             )));
         }
         if let Err(reason) = check_range(&permission) {
-            invalid_ranges.push((Range::of(&permission), node.error(reason)));
+            invalid_ranges.push((PermissionRange::of(&permission), node.error(reason)));
         }
         permissions.push(permission);
     }
-    Ok(Role { line: Some(entry.value.line), name: name(entry)?, permissions, invalid_ranges })
+    Ok(SeedRole { line: Some(entry.value.line), name: name(entry)?, permissions, invalid_ranges })
 }
 
-fn permission(node: &Node) -> Result<Permission, Error> {
+fn permission(node: &YamlNode) -> Result<Permission, Error> {
     let [access, key, prefix, end] =
         node.fields("a permission", ["access", "key", "prefix", "range-end"])?;
     let access = access.ok_or_else(|| node.error("the permission has no access field"))?;
@@ -99,18 +99,18 @@ fn check_range(Permission { key, range_end, .. }: &Permission) -> Result<(), &'s
     Ok(())
 }
 
-pub(super) fn user(entry: &Entry, defined: &HashSet<&str>) -> Result<User, Error> {
+pub(super) fn user(entry: &YamlEntry, defined: &HashSet<&str>) -> Result<SeedUser, Error> {
     const FIELDS: [&str; 5] = ["password", "password-file", "password-env", "no-password", "roles"];
     // The error omits the field's name, because `{password:a}` and `{password: a,b}` turn a
     // password into a name.
-    for Entry { name, value } in entry.value.entries("a user")? {
+    for YamlEntry { name, value } in entry.value.entries("a user")? {
         if !FIELDS.iter().any(|known| name == *known) {
             return Err(value.error(format!("unknown field; a user takes {}", FIELDS.join(", "))));
         }
     }
     let [sources @ .., granted] = entry.value.fields("a user", FIELDS)?;
     let mut roles = Vec::new();
-    for node in granted.iter().flat_map(Node::items) {
+    for node in granted.iter().flat_map(YamlNode::items) {
         let role = node.text("a role name")?;
         if role != ROOT && !defined.contains(role.as_str()) {
             return Err(node.error(format!("role {role:?} is not defined under roles")));
@@ -124,14 +124,14 @@ pub(super) fn user(entry: &Entry, defined: &HashSet<&str>) -> Result<User, Error
     let name = name(entry)?;
     let password = password(&entry.value, sources)
         .map_err(|error| Error::new(error.line, format!("user {name:?}: {error}")))?;
-    Ok(User { line, name, password, roles })
+    Ok(SeedUser { line, name, password, roles })
 }
 
 fn password(
-    user: &Node,
-    [text, file, variable, none]: [Option<Node>; 4],
+    user: &YamlNode,
+    [text, file, variable, none]: [Option<YamlNode>; 4],
 ) -> Result<Password, Error> {
-    let read = |node: Node, field: &str| match node.text(field)? {
+    let read = |node: YamlNode, field: &str| match node.text(field)? {
         text if text.is_empty() => {
             Err(node.error(format!("{field} is empty; set it or remove the field")))
         }

@@ -9,9 +9,9 @@ use super::form::Form;
 use super::json::skip_comments;
 use super::reader::EMPTY_FILE;
 use super::{Seed, check_json};
-use crate::base::text::yaml::{self, HEAD_BYTES, Purpose};
+use crate::base::text::yaml::{self, DocumentPurpose, HEAD_BYTES};
 use crate::base::text::{bounded, to_utf8};
-use crate::keys::key_file::export::{GetOutput, Pairs, ReadError, ValidatedExport};
+use crate::keys::key_file::export::{ExportPairs, GetOutput, ReadError, ValidatedExport};
 use crate::pb::etcdserverpb::PutRequest;
 use crate::pb::mvccpb::KeyValue;
 
@@ -73,14 +73,14 @@ impl KeyFile {
         file: Option<File>,
         verify: Verify,
     ) -> Result<Self, ReadError> {
-        Self::read_with(input, file, verify, Purpose::Keys)
+        Self::read_with(input, file, verify, DocumentPurpose::Keys)
     }
 
     /// Reads a file of users and roles, which has lower limits than a file of keys.
     pub(crate) fn read_access(input: impl Read) -> Result<Self, ReadError> {
         let bytes = bounded::read(input, MAX_ACCESS_BYTES)?;
         let mut text = to_utf8(Box::new(io::Cursor::new(bytes)))?;
-        Self::read_with(&mut text, None, Verify::Never, Purpose::Access)
+        Self::read_with(&mut text, None, Verify::Never, DocumentPurpose::Access)
     }
 
     /// Like [`KeyFile::read`]. For a seed, a map that is invalid JSON is read as YAML.
@@ -88,7 +88,7 @@ impl KeyFile {
         input: &mut dyn Read,
         file: Option<File>,
         verify: Verify,
-        purpose: Purpose,
+        purpose: DocumentPurpose,
     ) -> Result<Self, ReadError> {
         let mut head = Vec::new();
         input.take(HEAD_BYTES).read_to_end(&mut head)?;
@@ -117,7 +117,7 @@ impl KeyFile {
         input: &mut dyn Read,
         file: Option<File>,
         verify: Verify,
-        purpose: Purpose,
+        purpose: DocumentPurpose,
     ) -> Result<Self, ReadError> {
         let verify = match form {
             Form::Export => verify != Verify::Never,
@@ -153,7 +153,7 @@ impl KeyFile {
     }
 
     /// Returns the keys in file order. The caller must stop at the first error.
-    pub(crate) fn pairs(&self) -> Pairs<'_> {
+    pub(crate) fn pairs(&self) -> ExportPairs<'_> {
         match self {
             Self::Export(keys) | Self::Get(GetOutput { keys, .. }) => keys.pairs(),
             Self::Document(seed) => Box::new(seed.keys.iter().map(|(_, put)| Ok(to_pair(put)))),
@@ -161,7 +161,7 @@ impl KeyFile {
     }
 
     /// Like [`KeyFile::pairs`], in key order.
-    pub(super) fn sorted_pairs(&self) -> Result<Pairs<'_>, ReadError> {
+    pub(super) fn sorted_pairs(&self) -> Result<ExportPairs<'_>, ReadError> {
         match self {
             Self::Export(keys) | Self::Get(GetOutput { keys, .. }) => keys.sorted_pairs(),
             Self::Document(seed) => {
@@ -195,14 +195,14 @@ fn read_text(input: &mut dyn Read) -> Result<String, ReadError> {
     Ok(text)
 }
 
-fn parse_document(text: &str, purpose: Purpose) -> Result<Seed, ReadError> {
+fn parse_document(text: &str, purpose: DocumentPurpose) -> Result<Seed, ReadError> {
     let count = text.trim().strip_prefix(r#"{"count":"#).and_then(|rest| rest.strip_suffix('}'));
     if count.is_some_and(|count| count.parse::<u64>().is_ok()) {
         let reason = "this is the output of `get --count-only`; to store the number, quote it";
         return Err(ReadError::Content(reason.into()));
     }
     // A seed is a released format, in which such a file is a map.
-    if purpose != Purpose::Seed
+    if purpose != DocumentPurpose::Seed
         && matches!(Form::detect(skip_comments(text)), Form::Pairs | Form::ExportLines)
     {
         let reason = "NDJSON has no comments; remove them, or start the file with a `---` line if \
@@ -210,7 +210,7 @@ fn parse_document(text: &str, purpose: Purpose) -> Result<Seed, ReadError> {
         return Err(ReadError::Invalid { line: 1, reason: reason.into() });
     }
     let seed = match check_json(text) {
-        Err(error) if purpose != Purpose::Seed => Err(error),
+        Err(error) if purpose != DocumentPurpose::Seed => Err(error),
         checked => yaml::parse(text, purpose)
             .and_then(|root| root.ok_or_else(|| yaml::Error::new(None, EMPTY_FILE)))
             .and_then(|root| Seed::from_document(&root))

@@ -15,11 +15,11 @@ mod stored;
 mod writer;
 
 pub(crate) use crate::base::text::yaml::Error;
-pub(crate) use accounts::{Role, User};
+pub(crate) use accounts::{SeedRole, SeedUser};
 pub(crate) use json::check_json;
 pub(crate) use key_file::{KeyFile, Verify};
 pub(crate) use map_writer::MapWriter;
-pub(crate) use password::{Environment, Password, PasswordReader};
+pub(crate) use password::{Password, PasswordReader, VariableLookup};
 pub(crate) use reader::Seed;
-pub(crate) use stored::{Accounts, Range, access_by_range};
+pub(crate) use stored::{Accounts, PermissionRange, access_by_range};
 pub(crate) use writer::permissions_json;

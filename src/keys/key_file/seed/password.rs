@@ -3,11 +3,11 @@
 use std::ffi::OsString;
 use std::path::{Path, PathBuf};
 
-use super::{Error, User};
-use crate::base::password::{self, Flaw, Origin};
+use super::{Error, SeedUser};
+use crate::base::password::{self, PasswordFlaw, PasswordOrigin};
 
 /// Looks up an environment variable. Returns `None` if it is unset or empty.
-pub(crate) type Environment = fn(&str) -> Option<OsString>;
+pub(crate) type VariableLookup = fn(&str) -> Option<OsString>;
 
 /// What a file says about a user's password. The type has no `Debug`, so it cannot be logged.
 pub(crate) enum Password {
@@ -30,16 +30,22 @@ impl Password {
     }
 }
 
-impl User {
+impl SeedUser {
     /// Describes the flaw of `text`, which is this user's password.
-    pub(crate) fn check_password(&self, text: &str) -> Result<(), (Flaw, Error)> {
-        let origin = if self.password.text().is_some() { Origin::Inline } else { Origin::Indirect };
+    pub(crate) fn check_password(&self, text: &str) -> Result<(), (PasswordFlaw, Error)> {
+        let origin = if self.password.text().is_some() {
+            PasswordOrigin::Inline
+        } else {
+            PasswordOrigin::Indirect
+        };
         password::check(text.as_bytes(), origin).map_err(|flaw| {
             let advice = match (flaw, origin) {
-                (Flaw::Placeholder | Flaw::Variable, Origin::Inline) => {
+                (PasswordFlaw::Placeholder | PasswordFlaw::Variable, PasswordOrigin::Inline) => {
                     "; to read a variable, use `password-env: NAME`"
                 }
-                (Flaw::LineBreak, Origin::Inline) => "; write it in quotes instead of after | or >",
+                (PasswordFlaw::LineBreak, PasswordOrigin::Inline) => {
+                    "; write it in quotes instead of after | or >"
+                }
                 _ => "",
             };
             (flaw, self.error(format_args!("has {flaw}{advice}")))
@@ -51,13 +57,13 @@ impl User {
 pub(crate) struct PasswordReader<'a> {
     /// Where a relative `password-file` starts.
     directory: &'a Path,
-    environment: Option<Environment>,
+    environment: Option<VariableLookup>,
 }
 
 impl<'a> PasswordReader<'a> {
     /// If `seed` is stdin or a pipe, relative paths start at the working directory.
     /// `environment` is `None` for an embedded server.
-    pub(crate) fn new(seed: &'a Path, environment: Option<Environment>) -> Self {
+    pub(crate) fn new(seed: &'a Path, environment: Option<VariableLookup>) -> Self {
         let is_stream =
             !seed.is_file() || ["/dev/stdin", "/dev/fd"].iter().any(|path| seed.starts_with(path));
         let directory = match seed.parent() {
@@ -70,7 +76,7 @@ impl<'a> PasswordReader<'a> {
     /// Returns the user's password, or `None` if the seed gives it none.
     ///
     /// An error omits the name of the file or variable, because a shell may have put the password there.
-    pub(crate) fn read(&self, user: &User) -> Result<Option<String>, Error> {
+    pub(crate) fn read(&self, user: &SeedUser) -> Result<Option<String>, Error> {
         let password = match &user.password {
             Password::Unspecified | Password::Disabled => return Ok(None),
             Password::Text(text) => Ok(text.clone()),

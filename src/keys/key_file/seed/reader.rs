@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 
 use super::form::Form;
-use super::{Error, KeyFile, Role, User, Verify, accounts};
-use crate::base::text::yaml::{Entries, Entry, Node, Purpose};
+use super::{Error, KeyFile, SeedRole, SeedUser, Verify, accounts};
+use crate::base::text::yaml::{DocumentPurpose, YamlEntries, YamlEntry, YamlNode};
 use crate::keys::key_file::export::ReadError;
 use crate::pb::etcdserverpb::PutRequest;
 use crate::pb::mvccpb::KeyValue;
@@ -20,8 +20,8 @@ pub(crate) struct Seed {
     pub(crate) leases: BTreeMap<i64, i64>,
     /// The number of keys that are left out because the file has no TTL for their lease.
     pub(crate) expired: usize,
-    pub(crate) roles: Vec<Role>,
-    pub(crate) users: Vec<User>,
+    pub(crate) roles: Vec<SeedRole>,
+    pub(crate) users: Vec<SeedUser>,
     /// Whether to enable authentication.
     pub(crate) auth: bool,
     /// The line of the `auth` field, if the file has one.
@@ -36,7 +36,8 @@ impl Seed {
     /// A seed may also be a YAML flow map that starts like JSON, because a server must still start
     /// with the seed file of an earlier release.
     pub(crate) fn parse(text: &str) -> Result<Self, Error> {
-        let file = KeyFile::read_with(&mut text.as_bytes(), None, Verify::IfHeader, Purpose::Seed);
+        let file =
+            KeyFile::read_with(&mut text.as_bytes(), None, Verify::IfHeader, DocumentPurpose::Seed);
         let seed = file.and_then(Self::from_file).map_err(|error| match error {
             ReadError::Empty => Error::new(None, EMPTY_FILE),
             ReadError::Invalid { line, reason } => Error::new(usize::try_from(line).ok(), reason),
@@ -79,10 +80,10 @@ impl Seed {
         Ok(seed)
     }
 
-    pub(super) fn from_document(root: &Node) -> Result<Self, Error> {
+    pub(super) fn from_document(root: &YamlNode) -> Result<Self, Error> {
         let top = root.entries("the file")?;
         reject_other_output(root, top.clone())?;
-        let is_section = |Entry { name, value }: Entry| {
+        let is_section = |YamlEntry { name, value }: YamlEntry| {
             !value.is_scalar()
                 && matches!(&name.to_ascii_lowercase()[..], b"keys" | b"users" | b"roles")
         };
@@ -115,9 +116,9 @@ impl Seed {
         Ok(seed)
     }
 
-    fn add_keys(&mut self, entries: Entries<'_>) -> Result<(), Error> {
+    fn add_keys(&mut self, entries: YamlEntries<'_>) -> Result<(), Error> {
         self.keys.reserve(entries.size_hint().0);
-        for Entry { name: key, value: node } in entries {
+        for YamlEntry { name: key, value: node } in entries {
             // `quoted` would allocate for every key.
             let name = String::from_utf8_lossy(&key);
             let value = node.bytes(format_args!("the value of {name:?}"))?;
@@ -131,10 +132,10 @@ impl Seed {
 pub(super) const SUSPECT_KEYS: [&str; 5] = ["type", "ClusterID", "Error", "code", "caller"];
 
 /// Rejects output of etcd and its tools, such as an error message, that happens to parse as a map.
-fn reject_other_output(root: &Node, mut entries: Entries<'_>) -> Result<(), Error> {
+fn reject_other_output(root: &YamlNode, mut entries: YamlEntries<'_>) -> Result<(), Error> {
     let has = |name: &str| root.get(name).is_some();
     let is_gateway_error_field =
-        |entry: Entry| matches!(&entry.name[..], b"error" | b"code" | b"message" | b"details");
+        |entry: YamlEntry| matches!(&entry.name[..], b"error" | b"code" | b"message" | b"details");
     let kind = root.get("type").and_then(|node| node.text("type").ok());
     let reason = if Form::of_export_line(kind.as_deref(), &has).is_some() {
         "this is one record of an export; to store it as keys, put it in a `keys` section"

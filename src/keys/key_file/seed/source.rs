@@ -1,8 +1,8 @@
-//! Implements [`Source`] for a key file, so that commands can read it like a database.
+//! Implements [`KeySource`] for a key file, so that commands can read it like a database.
 
 use super::KeyFile;
 use crate::keys::analysis::{
-    Deletions, Fetch, KeyHistory, OnProgress, Selector, Source, SourceError, Stream,
+    Deletions, Fetch, KeyHistory, KeySelector, KeySource, OnProgress, SourceError, SourceStream,
 };
 use crate::keys::key_file::export::ReadError;
 use crate::pb::mvccpb::KeyValue;
@@ -15,7 +15,7 @@ impl From<ReadError> for SourceError {
     }
 }
 
-impl Source for KeyFile {
+impl KeySource for KeyFile {
     fn is_filled_key_file(&self) -> bool {
         self.key_count() > 0
     }
@@ -27,10 +27,10 @@ impl Source for KeyFile {
 
     fn scan<'a>(
         &'a self,
-        selector: &'a Selector,
+        selector: &'a KeySelector,
         fetch: Fetch<'a>,
         progress: OnProgress<'a>,
-    ) -> Result<Stream<'a, KeyValue>, SourceError> {
+    ) -> Result<SourceStream<'a, KeyValue>, SourceError> {
         Ok(Box::new(self.sorted_pairs()?.zip(1..).filter_map(move |(pair, done)| {
             progress(done, self.key_count());
             match pair {
@@ -41,13 +41,13 @@ impl Source for KeyFile {
         })))
     }
 
-    fn changes(&self, _: &Selector, _: OnProgress<'_>) -> Result<KeyHistory<'_>, SourceError> {
+    fn changes(&self, _: &KeySelector, _: OnProgress<'_>) -> Result<KeyHistory<'_>, SourceError> {
         Err(SourceError::other(NO_HISTORY))
     }
 
     fn deleted<'a>(
         &'a self,
-        _: &'a Selector,
+        _: &'a KeySelector,
         _: OnProgress<'a>,
     ) -> Result<Deletions<'a>, SourceError> {
         Err(SourceError::other(NO_HISTORY))

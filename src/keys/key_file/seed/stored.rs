@@ -18,12 +18,12 @@ pub(crate) struct Accounts {
 
 /// The `key` and `range_end` that identify a permission within its role.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) struct Range {
+pub(crate) struct PermissionRange {
     pub(crate) key: Bytes,
     pub(crate) end: Bytes,
 }
 
-impl Range {
+impl PermissionRange {
     pub(crate) fn of(permission: &Permission) -> Self {
         Self { key: permission.key.clone(), end: permission.range_end.clone() }
     }
@@ -34,12 +34,12 @@ impl Range {
 }
 
 /// Returns the access that a role's permissions give to each of their ranges.
-pub(crate) fn access_by_range(permissions: &[Permission]) -> BTreeMap<Range, Access> {
+pub(crate) fn access_by_range(permissions: &[Permission]) -> BTreeMap<PermissionRange, Access> {
     let mut merged = BTreeMap::new();
     for permission in permissions {
         // etcd stores an unknown type, and grants nothing for it.
         let Ok(access) = Access::try_from(permission.perm_type) else { continue };
-        let known = merged.entry(Range::of(permission)).or_insert(access);
+        let known = merged.entry(PermissionRange::of(permission)).or_insert(access);
         if *known != access {
             *known = Access::Readwrite;
         }

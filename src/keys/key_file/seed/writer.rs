@@ -6,7 +6,7 @@ use base64::prelude::{BASE64_STANDARD, Engine as _};
 use serde_json::{Map, Value, json};
 
 use super::accounts::{ROOT, UNBOUNDED};
-use super::{Accounts, Range, access_by_range};
+use super::{Accounts, PermissionRange, access_by_range};
 use crate::format::mvcc::range_order::prefix_end;
 use crate::keys::analysis::json::member;
 use crate::pb::authpb::Permission;
@@ -67,7 +67,7 @@ fn exported<'a>(role: &str, permissions: &'a [Permission]) -> &'a [Permission] {
     if role == ROOT { &[] } else { permissions }
 }
 
-fn range_fields(Range { key, end }: &Range) -> Vec<(&'static str, &[u8])> {
+fn range_fields(PermissionRange { key, end }: &PermissionRange) -> Vec<(&'static str, &[u8])> {
     if end.is_empty() {
         vec![("key", &key[..])]
     } else if *key == UNBOUNDED && *end == UNBOUNDED {

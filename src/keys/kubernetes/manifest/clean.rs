@@ -2,7 +2,7 @@
 
 use serde_json::{Map, Value};
 
-use super::Object;
+use super::ManifestObject;
 use super::version::maps;
 use crate::keys::kubernetes::raw::is_numbered;
 
@@ -27,7 +27,7 @@ const STATE_ANNOTATIONS: [&str; 14] = [
 const JOB_UID_LABELS: [&str; 2] = ["controller-uid", "batch.kubernetes.io/controller-uid"];
 
 /// Turns an object into a manifest, and returns warnings for the user.
-pub(crate) fn clean(object: &mut Object, has_unknown_fields: bool) -> Vec<String> {
+pub(crate) fn clean(object: &mut ManifestObject, has_unknown_fields: bool) -> Vec<String> {
     let mut warnings = Vec::new();
     if !object.text("/metadata/deletionTimestamp").is_empty() {
         warnings.push(
@@ -62,7 +62,7 @@ pub(crate) fn clean(object: &mut Object, has_unknown_fields: bool) -> Vec<String
     warnings
 }
 
-fn clean_spec(object: &mut Object) -> Option<&'static str> {
+fn clean_spec(object: &mut ManifestObject) -> Option<&'static str> {
     match object.built_in_kind() {
         "ClusterRole" if object.0["aggregationRule"].is_object() => object.remove("", &["rules"]),
         "Job" if object.0["spec"]["manualSelector"] != true => {
@@ -109,7 +109,7 @@ fn clean_spec(object: &mut Object) -> Option<&'static str> {
 }
 
 /// Removes allocated ports, which another Service may have taken since. Returns whether it did.
-fn remove_node_ports(object: &mut Object) -> bool {
+fn remove_node_ports(object: &mut ManifestObject) -> bool {
     let mut removed = false;
     for index in 0..object.items("/spec/ports").len() {
         let port = &object.0["spec"]["ports"][index];
@@ -123,7 +123,7 @@ fn remove_node_ports(object: &mut Object) -> bool {
     removed
 }
 
-fn clean_service(object: &mut Object) -> Option<&'static str> {
+fn clean_service(object: &mut ManifestObject) -> Option<&'static str> {
     remove_assigned(object, &["healthCheckNodePort", "ipFamilies"]);
     if matches!(object.text("/spec/clusterIP"), "None" | "") {
         return None;
@@ -138,12 +138,12 @@ fn clean_service(object: &mut Object) -> Option<&'static str> {
 }
 
 /// Returns whether a client set a field of the spec. A value that the cluster assigns has no manager.
-fn is_chosen(object: &Object, field: &str) -> bool {
+fn is_chosen(object: &ManifestObject, field: &str) -> bool {
     let pointer = format!("/fieldsV1/f:spec/f:{field}");
     object.items("/metadata/managedFields").iter().any(|entry| entry.pointer(&pointer).is_some())
 }
 
-fn remove_assigned(object: &mut Object, fields: &[&str]) {
+fn remove_assigned(object: &mut ManifestObject, fields: &[&str]) {
     for field in fields {
         if !is_chosen(object, field) {
             object.remove("/spec", &[field]);

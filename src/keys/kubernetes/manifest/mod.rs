@@ -6,6 +6,6 @@ mod omit;
 mod version;
 
 pub(crate) use clean::clean;
-pub(crate) use object::Object;
+pub(crate) use object::ManifestObject;
 pub(crate) use omit::{Omission, Owners, is_runtime_state};
 pub(crate) use version::{convert_built_in, convert_custom};

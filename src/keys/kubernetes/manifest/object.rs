@@ -43,9 +43,9 @@ pub(crate) type Dependency = (&'static str, String);
 
 /// A decoded object. It displays as `Kind namespace/name`.
 #[derive(Debug)]
-pub(crate) struct Object(pub(crate) Value);
+pub(crate) struct ManifestObject(pub(crate) Value);
 
-impl Object {
+impl ManifestObject {
     /// Returns the string at a JSON pointer, or an empty one.
     pub(crate) fn text(&self, pointer: &str) -> &str {
         self.0.pointer(pointer).and_then(Value::as_str).unwrap_or_default()
@@ -120,7 +120,7 @@ impl Object {
     }
 }
 
-impl fmt::Display for Object {
+impl fmt::Display for ManifestObject {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let separator = if self.namespace().is_empty() { "" } else { "/" };
         write!(f, "{} {}{separator}{}", self.text("/kind"), self.namespace(), self.name())

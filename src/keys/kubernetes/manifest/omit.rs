@@ -4,7 +4,7 @@ use std::collections::HashSet;
 
 use serde_json::Value;
 
-use super::Object;
+use super::ManifestObject;
 use crate::keys::kubernetes::ObjectKey;
 
 /// Resources that describe a running cluster, by their names in keys.
@@ -71,7 +71,7 @@ pub(crate) struct Owners {
 }
 
 impl Owners {
-    pub(crate) fn add(&mut self, object: &Object) {
+    pub(crate) fn add(&mut self, object: &ManifestObject) {
         self.uids.insert(object.text("/metadata/uid").to_owned());
         if object.is_token() || (object.built_in_kind() == "Pod" && object.controller().is_none()) {
             self.need_account.insert(object.namespace().to_owned());
@@ -82,7 +82,7 @@ impl Owners {
     }
 
     /// Returns `None` if the object needs a manifest.
-    pub(crate) fn omission(&self, object: &Object) -> Option<Omission> {
+    pub(crate) fn omission(&self, object: &ManifestObject) -> Option<Omission> {
         if self.manage(object) {
             Some(Omission::Controlled)
         } else if is_generated(object)
@@ -94,7 +94,7 @@ impl Owners {
         }
     }
 
-    fn manage(&self, object: &Object) -> bool {
+    fn manage(&self, object: &ManifestObject) -> bool {
         let name = || [object.namespace(), object.name()].map(str::to_owned);
         let controller = object.controller();
         match object.built_in_kind() {
@@ -113,7 +113,7 @@ impl Owners {
 }
 
 /// Client-side apply can lose the race with the controller that creates this account.
-fn is_default_account(object: &Object) -> bool {
+fn is_default_account(object: &ManifestObject) -> bool {
     let settings = [
         "/automountServiceAccountToken",
         "/imagePullSecrets",
@@ -127,7 +127,7 @@ fn is_default_account(object: &Object) -> bool {
 
 /// Add-ons such as CoreDNS copy the label and the annotation, and administrators add subjects to
 /// default bindings. The API server recreates neither, so every field manager must be its own.
-fn is_default_rbac(object: &Object) -> bool {
+fn is_default_rbac(object: &ManifestObject) -> bool {
     let is_control_plane = |entry: &Value| {
         matches!(
             entry["manager"].as_str(),
@@ -139,7 +139,7 @@ fn is_default_rbac(object: &Object) -> bool {
         && object.items("/metadata/managedFields").iter().all(is_control_plane)
 }
 
-fn is_generated(object: &Object) -> bool {
+fn is_generated(object: &ManifestObject) -> bool {
     let name = object.name();
     let annotated = |annotation| object.annotation(annotation).is_some();
     match object.built_in_kind() {
@@ -177,7 +177,7 @@ fn is_generated(object: &Object) -> bool {
     }
 }
 
-fn is_finished(object: &Object) -> bool {
+fn is_finished(object: &ManifestObject) -> bool {
     let phase = object.text("/status/phase");
     match object.built_in_kind() {
         "Build" => matches!(phase, "Complete" | "Failed" | "Error" | "Cancelled"),

@@ -2,10 +2,10 @@
 
 use serde_json::{Map, Value};
 
-use super::Object;
+use super::ManifestObject;
 
 /// Converts a beta version to v1 where that is possible. Returns a warning for the user.
-pub(crate) fn convert_built_in(object: &mut Object) -> Option<String> {
+pub(crate) fn convert_built_in(object: &mut ManifestObject) -> Option<String> {
     let stored = object.text("/apiVersion").to_owned();
     let (group, version) = stored.split_once('/')?;
     let has_selector = object.0["spec"]["selector"].as_object().is_some_and(|map| !map.is_empty());
@@ -72,7 +72,10 @@ fn convert_definition(spec: &mut Map<String, Value>) -> Option<String> {
 }
 
 /// Adapts a custom resource to its CRD, which must be v1. Returns a warning for the user.
-pub(crate) fn convert_custom(object: &mut Object, definition: &Object) -> Option<String> {
+pub(crate) fn convert_custom(
+    object: &mut ManifestObject,
+    definition: &ManifestObject,
+) -> Option<String> {
     let stored = object.text("/apiVersion").to_owned();
     let (group, name) = stored.split_once('/')?;
     let served =

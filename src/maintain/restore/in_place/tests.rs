@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use super::*;
 use crate::base::disk::Simulator;
-use crate::base::disk::simulator::{Fault, each_seed};
+use crate::base::disk::simulator::{DiskFault, each_seed};
 use crate::maintain::{InitialCluster, Release, RestoreSource, restore, undo_restore};
 
 const SNAPSHOT: &[u8] =
@@ -102,7 +102,7 @@ fn separate_wal_is_never_mixed_and_the_same_command_finishes_the_restore() {
         replace_both(&undisturbed).unwrap();
         let mut blocked = 0;
         for at in 0..=undisturbed.operations() {
-            for fault in [None, Some(Fault::NoSpace), Some(Fault::Io)] {
+            for fault in [None, Some(DiskFault::NoSpace), Some(DiskFault::Io)] {
                 let disk = start.after_power_loss();
                 fault.map_or_else(|| disk.stop_at(at), |fault| disk.fail_at(at, fault));
                 let outcome = replace_both(&disk);
@@ -152,7 +152,9 @@ fn crash_or_error_at_each_operation_leaves_a_whole_member_and_the_old_data() {
         replace(&undisturbed).unwrap();
         assert!(undisturbed.history().iter().any(|line| line.contains("exchange")));
         for at in 0..=undisturbed.operations() {
-            for fault in [None, Some(Fault::NoSpace), Some(Fault::Short), Some(Fault::Io)] {
+            for fault in
+                [None, Some(DiskFault::NoSpace), Some(DiskFault::Short), Some(DiskFault::Io)]
+            {
                 let disk = start.after_power_loss();
                 fault.map_or_else(|| disk.stop_at(at), |fault| disk.fail_at(at, fault));
                 let outcome = replace(&disk);
@@ -209,7 +211,7 @@ fn interrupted_undo_never_mixes_the_data_and_can_be_repeated() {
             let undisturbed = start.after_power_loss();
             undo(&undisturbed).unwrap();
             for at in 0..=undisturbed.operations() {
-                for fault in [None, Some(Fault::NoSpace), Some(Fault::Io)] {
+                for fault in [None, Some(DiskFault::NoSpace), Some(DiskFault::Io)] {
                     let disk = start.after_power_loss();
                     fault.map_or_else(|| disk.stop_at(at), |fault| disk.fail_at(at, fault));
                     let outcome = undo(&disk);

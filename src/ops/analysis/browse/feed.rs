@@ -10,8 +10,8 @@ use futures_util::future::select_all;
 use tokio::time::{Instant, sleep_until};
 
 use crate::client::{Client, Watcher};
-use crate::keys::analysis::Selector;
-use crate::keys::analysis::browse::{Change, Update};
+use crate::keys::analysis::KeySelector;
+use crate::keys::analysis::browse::{KeyChange, Update};
 use crate::ops::analysis::AnalysisError;
 use crate::ops::analysis::replay::watch_of;
 use crate::ops::analysis::scan::range_of;
@@ -25,7 +25,7 @@ const MAX_LATE_HEARTBEATS: u32 = 10;
 
 pub(super) struct Feed<'a> {
     client: Client,
-    selector: &'a Selector,
+    selector: &'a KeySelector,
     /// One watcher per scope. If the list is empty, the next heartbeat creates the watchers.
     watchers: Vec<Watcher>,
     heartbeat_at: Instant,
@@ -38,7 +38,7 @@ pub(super) struct Feed<'a> {
 }
 
 impl<'a> Feed<'a> {
-    pub(super) fn new(client: &Client, selector: &'a Selector) -> Self {
+    pub(super) fn new(client: &Client, selector: &'a KeySelector) -> Self {
         Self {
             client: client.require_leader(true),
             selector,
@@ -82,7 +82,7 @@ impl<'a> Feed<'a> {
             let pair = event.kv.unwrap_or_default();
             self.is_late |= pair.mod_revision <= self.overdue;
             if self.selector.contains(&pair.key) {
-                changes.push(Change { key: pair.key.to_vec(), deleted });
+                changes.push(KeyChange { key: pair.key.to_vec(), deleted });
             }
         }
         Ok(Update::Changes(changes))

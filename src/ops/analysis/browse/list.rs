@@ -14,8 +14,8 @@ use bytes::Bytes;
 
 use crate::client::{Client, Code, Error, next_key};
 use crate::format::mvcc::range_order::prefix_end;
-use crate::keys::analysis::browse::{Listing, Page};
-use crate::keys::analysis::{Scope, Selector};
+use crate::keys::analysis::browse::{ChildrenPage, ChildrenRequest};
+use crate::keys::analysis::{KeyScope, KeySelector};
 use crate::pb::etcdserverpb::{RangeRequest, RangeResponse};
 
 const PROBE_KEYS: usize = 64;
@@ -86,9 +86,9 @@ impl Lister {
     pub(super) async fn list(
         &mut self,
         client: &Client,
-        selector: &Selector,
-        listing: &Listing,
-    ) -> Result<Page, Error> {
+        selector: &KeySelector,
+        listing: &ChildrenRequest,
+    ) -> Result<ChildrenPage, Error> {
         let mut lacks_streams = self.lacks_streams;
         let read = async |start: &[u8], end: Option<&[u8]>| {
             probe(client, start, end, &mut lacks_streams).await
@@ -101,16 +101,16 @@ impl Lister {
     async fn list_with(
         &mut self,
         mut read: impl AsyncFnMut(&[u8], Option<&[u8]>) -> Result<RangeResponse, Error>,
-        selector: &Selector,
-        listing: &Listing,
-    ) -> Result<Page, Error> {
+        selector: &KeySelector,
+        listing: &ChildrenRequest,
+    ) -> Result<ChildrenPage, Error> {
         let began = Instant::now();
         let resumed = self.resume.take_if(|(next, _)| *next == listing.from);
         let mut window = resumed.map(|(_, window)| window).unwrap_or_default();
         let mut crowded = self
             .crowded
             .take_if(|key| key.starts_with(&listing.prefix) && listing.from == listing.prefix);
-        let mut page = Page { next: Some(listing.from.clone()), ..Page::default() };
+        let mut page = ChildrenPage { next: Some(listing.from.clone()), ..ChildrenPage::default() };
         let mut is_first = true;
         while let Some((start, end)) =
             page.next.take().and_then(|next| next_range(selector, &listing.prefix, &next))
@@ -195,7 +195,7 @@ async fn read_stream(client: &Client, request: &RangeRequest) -> Result<RangeRes
 
 /// Returns the key at which to continue after the selector has rejected `key`. This skips the rest
 /// of a rejected resource or namespace.
-fn next_candidate(selector: &Selector, key: &[u8]) -> Option<Vec<u8>> {
+fn next_candidate(selector: &KeySelector, key: &[u8]) -> Option<Vec<u8>> {
     let following = Some(next_key(key).to_vec());
     let Some(object) = selector.root().parse(key) else { return following };
     let scopes = selector.objects().scopes_of_resource(&object);
@@ -203,7 +203,7 @@ fn next_candidate(selector: &Selector, key: &[u8]) -> Option<Vec<u8>> {
         return following;
     }
     let starts =
-        scopes.iter().map(Scope::start).chain(selector.exact_keys().iter().map(Vec::as_slice));
+        scopes.iter().map(KeyScope::start).chain(selector.exact_keys().iter().map(Vec::as_slice));
     starts
         .filter(|start| *start > key)
         .map(<[u8]>::to_vec)
@@ -213,7 +213,7 @@ fn next_candidate(selector: &Selector, key: &[u8]) -> Option<Vec<u8>> {
 
 /// Returns the first range at or after `from` that is in both `prefix` and a selected scope.
 fn next_range(
-    selector: &Selector,
+    selector: &KeySelector,
     prefix: &[u8],
     from: &[u8],
 ) -> Option<(Vec<u8>, Option<Vec<u8>>)> {
@@ -234,20 +234,20 @@ mod tests {
     use crate::pb::mvccpb::KeyValue;
 
     /// Checks each listing against a model of etcd 3.6. Returns how many keys the model counted.
-    async fn check(mut keys: Vec<Vec<u8>>, selector: &Selector, prefixes: &[&str]) -> usize {
+    async fn check(mut keys: Vec<Vec<u8>>, selector: &KeySelector, prefixes: &[&str]) -> usize {
         keys.sort();
         keys.dedup();
         let mut lister = Lister::default();
         let mut counted = 0;
         for &prefix in prefixes {
-            let mut listing = Listing {
+            let mut listing = ChildrenRequest {
                 prefix: prefix.into(),
                 from: prefix.into(),
                 delimiter: b'/',
                 limit: usize::MAX,
             };
             let selected = keys.iter().map(Vec::as_slice).filter(|key| selector.contains(key));
-            let expected = Page::select(&listing, selected).entries;
+            let expected = ChildrenPage::select(&listing, selected).entries;
             let mut found = Vec::new();
             listing.limit = 20;
             loop {
@@ -287,7 +287,7 @@ mod tests {
         }
         let objects =
             ObjectFilter { namespaces: vec!["n7".into(), "n15".into()], ..Default::default() };
-        let selector = Selector::new(Vec::new(), vec![b"/registry/minions/n9".into()], objects);
+        let selector = KeySelector::new(Vec::new(), vec![b"/registry/minions/n9".into()], objects);
         check(keys, &selector, &["", "/registry/", "/registry/pods/", "/registry/namespaces/"])
             .await;
     }
@@ -297,12 +297,12 @@ mod tests {
         let mut random = fastrand::Rng::with_seed(1);
         let key = |_| (0..random.usize(1..16)).map(|_| b"\0/0\xff"[random.usize(..4)]).collect();
         let keys: Vec<_> = (0..30_000).map(key).collect();
-        let some = Selector::new(
+        let some = KeySelector::new(
             vec![b"0/0".into(), b"\xff".into()],
             vec![b"0/".into()],
             Default::default(),
         );
-        for selector in [Selector::all(), some] {
+        for selector in [KeySelector::all(), some] {
             check(keys.clone(), &selector, &["", "0/"]).await;
         }
     }
@@ -312,7 +312,7 @@ mod tests {
         const KEYS: usize = 100_000;
         let keys = (0..KEYS).map(|n| format!("/root/app{:02}/{n:06}", n / 1000).into()).collect();
         // Requests that ran to the end of the prefix would count each key 50 times.
-        let counted = check(keys, &Selector::all(), &["", "/root/"]).await;
+        let counted = check(keys, &KeySelector::all(), &["", "/root/"]).await;
         assert!(counted < 10 * KEYS, "{counted}");
     }
 }

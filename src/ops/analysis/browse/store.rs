@@ -8,8 +8,8 @@ use tokio::sync::Notify;
 use super::feed::Feed;
 use super::list::Lister;
 use crate::client::Client;
-use crate::keys::analysis::browse::{Listing, Page, Store, Update};
-use crate::keys::analysis::{Selector, Source, SourceError};
+use crate::keys::analysis::browse::{BrowseStore, ChildrenPage, ChildrenRequest, Update};
+use crate::keys::analysis::{KeySelector, KeySource, SourceError};
 use crate::ops::analysis::ClusterSource;
 use crate::pb::etcdserverpb::{LeaseTimeToLiveRequest, RangeRequest};
 use crate::pb::mvccpb::KeyValue;
@@ -17,23 +17,23 @@ use crate::pb::mvccpb::KeyValue;
 pub(crate) struct ClusterStore<'a> {
     client: Client,
     runtime: &'a Runtime,
-    selector: Selector,
+    selector: KeySelector,
     lister: Mutex<Lister>,
     closed: Notify,
 }
 
 impl<'a> ClusterStore<'a> {
-    pub(crate) fn new(client: Client, runtime: &'a Runtime, selector: Selector) -> Self {
+    pub(crate) fn new(client: Client, runtime: &'a Runtime, selector: KeySelector) -> Self {
         Self { client, runtime, selector, lister: Mutex::default(), closed: Notify::new() }
     }
 }
 
-impl Store for ClusterStore<'_> {
-    fn selector(&self) -> &Selector {
+impl BrowseStore for ClusterStore<'_> {
+    fn selector(&self) -> &KeySelector {
         &self.selector
     }
 
-    fn list(&self, listing: &Listing) -> Result<Page, SourceError> {
+    fn list(&self, listing: &ChildrenRequest) -> Result<ChildrenPage, SourceError> {
         let mut lister = self.lister.lock().unwrap_or_else(PoisonError::into_inner);
         Ok(self.runtime.block_on(lister.list(&self.client, &self.selector, listing))?)
     }
@@ -43,7 +43,7 @@ impl Store for ClusterStore<'_> {
         Ok(self.runtime.block_on(self.client.range(request))?.kvs.pop())
     }
 
-    fn source(&self) -> Result<Box<dyn Source + '_>, SourceError> {
+    fn source(&self) -> Result<Box<dyn KeySource + '_>, SourceError> {
         let client = self.client.clone();
         Ok(Box::new(ClusterSource::open(client, self.runtime, &self.selector, 0)?))
     }

@@ -1,10 +1,10 @@
 //! Plans the changes that copy or move a key, or all keys under a prefix.
 
 use crate::keys::analysis::{
-    Fetch, GlobSet, NO_PROGRESS, ObjectFilter, OnProgress, Patterns, Selector, Source, join,
+    Fetch, GlobSet, KeySelector, KeySource, NO_PROGRESS, ObjectFilter, OnProgress, Patterns, join,
 };
 use crate::keys::kubernetes::{json_object, opaque_format};
-use crate::ops::edit::{Action, Change, EditError, Plan, Review, Risk};
+use crate::ops::edit::{EditAction, EditError, EditPlan, EditRisk, KeyEdit, Review};
 use crate::pb::mvccpb::KeyValue;
 
 #[derive(Debug, Clone, Copy)]
@@ -24,20 +24,20 @@ pub(crate) struct CopyOptions<'a> {
 
 impl CopyOptions<'_> {
     /// Returns the selectors for `from` and `to`, in that order.
-    pub(crate) fn selectors(&self) -> [Selector; 2] {
-        let select = if self.prefix { Selector::prefix } else { Selector::key };
+    pub(crate) fn selectors(&self) -> [KeySelector; 2] {
+        let select = if self.prefix { KeySelector::prefix } else { KeySelector::key };
         let exclusions = Patterns { globs: GlobSet::default(), ..self.patterns.clone() };
         [select(self.from).matching(self.patterns.clone()), select(self.to).matching(exclusions)]
     }
 
     /// Returns a selector with every key that is put or deleted.
-    pub(crate) fn written_keys(&self) -> Selector {
+    pub(crate) fn written_keys(&self) -> KeySelector {
         let mut names = vec![self.to.to_vec()];
         if self.delete_sources {
             names.push(self.from.to_vec());
         }
         let (prefixes, keys) = if self.prefix { (names, Vec::new()) } else { (Vec::new(), names) };
-        let all = Selector::new(prefixes, keys, ObjectFilter::default());
+        let all = KeySelector::new(prefixes, keys, ObjectFilter::default());
         // In a copy, the other exclusions are meant for the sources, and would match nothing here.
         let exclusions = self.patterns.exclusions.iter();
         let exclusions =
@@ -60,11 +60,11 @@ impl CopyOptions<'_> {
 }
 
 pub(crate) fn plan_copy(
-    cluster: &dyn Source,
+    cluster: &dyn KeySource,
     options: CopyOptions<'_>,
     mut review: Review<'_>,
     progress: OnProgress<'_>,
-) -> Result<Plan, EditError> {
+) -> Result<EditPlan, EditError> {
     let [sources, destinations] = options.selectors();
     // Replacing a prefix keeps the keys sorted, as `join` requires.
     let rename = |pair: KeyValue| KeyValue {
@@ -101,14 +101,15 @@ pub(crate) fn plan_copy(
             return Err(EditError::BoundToKey { key: source.key });
         }
         let lease = if options.ignore_leases { 0 } else { copy.lease };
-        let mut change = Change::put(copy.key.clone(), copy.value.clone(), lease, current.as_ref());
+        let mut change =
+            KeyEdit::put(copy.key.clone(), copy.value.clone(), lease, current.as_ref());
         if lease != 0 && !options.delete_sources {
             review.survey.add_live_lease(lease);
-            change.push_risks(Risk::SharedLease);
+            change.push_risks(EditRisk::SharedLease);
         }
         change.source = options.delete_sources.then_some(source);
-        if change.action() == Action::Overwrite && !options.overwrite {
-            change.set_action(Action::Exists);
+        if change.action() == EditAction::Overwrite && !options.overwrite {
+            change.set_action(EditAction::Exists);
         }
         review.add(change, current.as_ref(), Some(&copy))?;
     }

@@ -3,7 +3,7 @@
 use std::cmp::Reverse;
 use std::collections::HashSet;
 
-use crate::keys::analysis::{ObjectFilter, Scope, Selector};
+use crate::keys::analysis::{KeyScope, KeySelector, ObjectFilter};
 
 const MAX_SCOPES: usize = 6;
 /// Only a user with many separate permissions needs more than [`MAX_SCOPES`].
@@ -12,7 +12,7 @@ const MAX_PERMITTED_SCOPES: usize = 256;
 #[derive(Debug, Default)]
 pub(super) struct Cover {
     /// Sorted and disjoint keys and prefixes that hold every added key.
-    scopes: Vec<Scope>,
+    scopes: Vec<KeyScope>,
     /// The prefixes that the user may not read.
     denied: HashSet<Vec<u8>>,
 }
@@ -27,14 +27,14 @@ impl Cover {
         if self.scopes.iter().any(|scope| scope.contains(key)) {
             return Ok(());
         }
-        self.insert(Scope::Key(key.to_vec()));
+        self.insert(KeyScope::Key(key.to_vec()));
         if self.scopes.len() <= MAX_SCOPES {
             return Ok(());
         }
         let is_too_long = self.scopes.len() > MAX_PERMITTED_SCOPES;
         for prefix in self.candidates() {
             if is_too_long || (!self.denied.contains(&prefix) && may_read(&prefix)?) {
-                self.insert(Scope::Prefix(prefix));
+                self.insert(KeyScope::Prefix(prefix));
                 break;
             }
             self.denied.insert(prefix);
@@ -55,16 +55,16 @@ impl Cover {
             .collect()
     }
 
-    fn insert(&mut self, scope: Scope) {
+    fn insert(&mut self, scope: KeyScope) {
         self.scopes.push(scope);
-        self.scopes = Scope::disjoint(std::mem::take(&mut self.scopes));
+        self.scopes = KeyScope::disjoint(std::mem::take(&mut self.scopes));
     }
 
-    pub(super) fn into_selector(self) -> Selector {
+    pub(super) fn into_selector(self) -> KeySelector {
         let (keys, prefixes): (Vec<_>, Vec<_>) =
-            self.scopes.into_iter().partition(|scope| matches!(scope, Scope::Key(_)));
-        let starts = |scopes: Vec<Scope>| scopes.iter().map(|it| it.start().to_vec()).collect();
-        Selector::new(starts(prefixes), starts(keys), ObjectFilter::default())
+            self.scopes.into_iter().partition(|scope| matches!(scope, KeyScope::Key(_)));
+        let starts = |scopes: Vec<KeyScope>| scopes.iter().map(|it| it.start().to_vec()).collect();
+        KeySelector::new(starts(prefixes), starts(keys), ObjectFilter::default())
     }
 }
 

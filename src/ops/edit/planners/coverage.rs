@@ -1,22 +1,22 @@
 //! Finds the parts of a selection in which a plan would only delete. A mistyped prefix or the wrong
 //! file has that effect.
 
-use crate::keys::analysis::{Glob, Selector};
+use crate::keys::analysis::{Glob, KeySelector};
 
 #[derive(Default)]
-pub(crate) struct Coverage {
+pub(crate) struct PlanCoverage {
     /// The number of selected keys in the wanted state.
     pub(crate) selected: u64,
     /// The prefixes, namespaces, resources and alternatives of globs without a wanted key, each with whether the cluster
     /// has a key in it.
-    unmatched: Vec<(Selector, bool)>,
+    unmatched: Vec<(KeySelector, bool)>,
 }
 
-impl Coverage {
-    pub(super) fn new(selector: &Selector) -> Self {
+impl PlanCoverage {
+    pub(super) fn new(selector: &KeySelector) -> Self {
         let mut terms = selector.without_patterns().terms();
         let globs = selector.patterns().globs.iter().flat_map(Glob::alternatives);
-        terms.extend(globs.map(Selector::glob));
+        terms.extend(globs.map(KeySelector::glob));
         let unmatched = terms.into_iter().map(|term| (term, false)).collect();
         Self { selected: 0, unmatched }
     }
@@ -33,7 +33,7 @@ impl Coverage {
     }
 
     /// Returns a part of the selection that has keys to delete, but no wanted key.
-    pub(crate) fn emptied(&self) -> Option<&Selector> {
+    pub(crate) fn emptied(&self) -> Option<&KeySelector> {
         self.unmatched.iter().find_map(|(term, has_keys)| has_keys.then_some(term))
     }
 }

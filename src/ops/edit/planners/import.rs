@@ -7,33 +7,41 @@ use tokio::runtime::Runtime;
 use super::cover::Cover;
 use super::states::{States, batches_of};
 use crate::client::Client;
-use crate::keys::analysis::{Fetch, NO_PROGRESS, OnProgress, Scope, Selector, Source, join};
+use crate::keys::analysis::{
+    Fetch, KeyScope, KeySelector, KeySource, NO_PROGRESS, OnProgress, join,
+};
 use crate::keys::key_file::seed::KeyFile;
 use crate::ops::analysis;
 use crate::ops::edit::write::next_batch;
-use crate::ops::edit::{Action, Change, Coverage, EditError, Plan, Review, Summary, Writer};
+use crate::ops::edit::{
+    EditAction, EditError, EditPlan, EditSummary, EditWriter, KeyEdit, PlanCoverage, Review,
+};
 use crate::pb::mvccpb::KeyValue;
 
 #[derive(Clone, Copy)]
 pub(crate) struct Import<'a> {
     pub(crate) file: &'a KeyFile,
     /// The keys of the file to import.
-    pub(crate) selector: &'a Selector,
+    pub(crate) selector: &'a KeySelector,
     pub(crate) overwrite: bool,
     /// Imports every key without its lease.
     pub(crate) ignore_leases: bool,
 }
 
 pub(crate) struct Prune {
-    pub(crate) plan: Plan,
-    pub(crate) coverage: Coverage,
+    pub(crate) plan: EditPlan,
+    pub(crate) coverage: PlanCoverage,
 }
 
 impl Import<'_> {
     /// Returns a short selection that has every key to import, and that the user may read.
-    pub(crate) fn cover(&self, client: &Client, runtime: &Runtime) -> Result<Selector, EditError> {
+    pub(crate) fn cover(
+        &self,
+        client: &Client,
+        runtime: &Runtime,
+    ) -> Result<KeySelector, EditError> {
         let mut may_read = |prefix: &[u8]| {
-            runtime.block_on(analysis::may_read(client, &Scope::Prefix(prefix.to_vec())))
+            runtime.block_on(analysis::may_read(client, &KeyScope::Prefix(prefix.to_vec())))
         };
         let mut cover = Cover::default();
         for pair in self.file.pairs() {
@@ -51,7 +59,7 @@ impl Import<'_> {
         &self,
         review: Review<'_>,
         progress: OnProgress<'_>,
-    ) -> Result<Plan, EditError> {
+    ) -> Result<EditPlan, EditError> {
         let pairs = self.file.pairs().zip(1..).filter_map(|(pair, done)| {
             progress(done, self.file.key_count());
             pair.map(|pair| self.selector.contains(&pair.key).then_some(pair)).transpose()
@@ -62,13 +70,13 @@ impl Import<'_> {
     /// Like [`Import::plan`], but also deletes the selected keys that the file lacks.
     pub(crate) fn plan_prune(
         &self,
-        cluster: &dyn Source,
+        cluster: &dyn KeySource,
         mut review: Review<'_>,
         progress: OnProgress<'_>,
     ) -> Result<Prune, EditError> {
         let wanted = self.file.scan(self.selector, Fetch::Values, progress)?;
         let current = cluster.scan(self.selector, Fetch::Values, NO_PROGRESS)?;
-        let mut coverage = Coverage::new(self.selector);
+        let mut coverage = PlanCoverage::new(self.selector);
         for batch in batches_of(join(wanted, current)) {
             let batch = batch?;
             self.read_ahead(&batch, &mut review)?;
@@ -82,7 +90,7 @@ impl Import<'_> {
                         if !review.spares(&current) {
                             coverage.record_deletion(&current.key);
                         }
-                        review.add(Change::delete(&current), Some(&current), None)?;
+                        review.add(KeyEdit::delete(&current), Some(&current), None)?;
                     }
                     [None, None] => {}
                 }
@@ -95,12 +103,12 @@ impl Import<'_> {
     /// short lease expired during the import. It leaves out the changes that are too large.
     pub(crate) fn plan_retry(
         &self,
-        rejected: &Plan,
+        rejected: &EditPlan,
         review: Review<'_>,
-    ) -> Result<Plan, EditError> {
+    ) -> Result<EditPlan, EditError> {
         let mut pairs = rejected.changes()?.filter_map(|change| match change {
-            Ok(change) if change.action() == Action::TooLarge => None,
-            Ok(Change { key, value, lease, .. }) => {
+            Ok(change) if change.action() == EditAction::TooLarge => None,
+            Ok(KeyEdit { key, value, lease, .. }) => {
                 Some(Ok(KeyValue { key, value, lease, ..KeyValue::default() }))
             }
             Err(error) => Some(Err(error.into())),
@@ -112,13 +120,13 @@ impl Import<'_> {
     /// smaller. Requires `overwrite`, because a put cannot check for a concurrent write.
     pub(crate) async fn put_oversized(
         &self,
-        writer: &mut Writer<'_>,
-        rejected: &Plan,
-        summary: &mut Summary,
+        writer: &mut EditWriter<'_>,
+        rejected: &EditPlan,
+        summary: &mut EditSummary,
     ) -> Result<(), EditError> {
         for change in rejected.changes()? {
             let mut change = change?;
-            if change.action() != Action::TooLarge || writer.is_stopped() {
+            if change.action() != EditAction::TooLarge || writer.is_stopped() {
                 continue;
             }
             let too_large =
@@ -130,9 +138,9 @@ impl Import<'_> {
                 return Err(if error.is_request_too_large() { too_large } else { error.into() });
             }
             change.set_action(if change.revision == 0 {
-                Action::Create
+                EditAction::Create
             } else {
-                Action::Overwrite
+                EditAction::Overwrite
             });
             summary.count(&change);
         }
@@ -143,8 +151,8 @@ impl Import<'_> {
         &self,
         pairs: &mut dyn Iterator<Item = Result<KeyValue, EditError>>,
         mut review: Review<'_>,
-    ) -> Result<Plan, EditError> {
-        let mut reader = Writer::new(review.survey.client);
+    ) -> Result<EditPlan, EditError> {
+        let mut reader = EditWriter::new(review.survey.client);
         loop {
             let batch = next_batch(pairs, |pair| pair.key.len() + pair.value.len())?;
             if batch.is_empty() {
@@ -183,7 +191,7 @@ impl Import<'_> {
         review: &mut Review<'_>,
     ) -> Result<(), EditError> {
         let lease = if self.ignore_leases { 0 } else { wanted.lease };
-        let mut change = Change::put(wanted.key.clone(), wanted.value.clone(), lease, current);
+        let mut change = KeyEdit::put(wanted.key.clone(), wanted.value.clone(), lease, current);
         // The import can grant a lease only if the file has its TTL. The output of `get` has no
         // TTLs, so its leases must still exist in the cluster.
         let has_lease = lease == 0
@@ -192,9 +200,9 @@ impl Import<'_> {
                 file => file.ttl(lease).is_some(),
             };
         if !has_lease {
-            change.set_action(Action::Expired);
-        } else if change.action() == Action::Overwrite && !self.overwrite {
-            change.set_action(Action::Exists);
+            change.set_action(EditAction::Expired);
+        } else if change.action() == EditAction::Overwrite && !self.overwrite {
+            change.set_action(EditAction::Exists);
         }
         review.add(change, current, Some(wanted))
     }

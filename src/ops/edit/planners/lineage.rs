@@ -8,7 +8,7 @@ use bytes::Bytes;
 use crate::pb::mvccpb::KeyValue;
 
 #[derive(Debug, Default, PartialEq, Eq)]
-pub(crate) enum Lineage {
+pub(crate) enum KeyLineage {
     /// There is no evidence yet: every key seen so far was written after the backup's revision.
     #[default]
     Unknown,
@@ -18,7 +18,7 @@ pub(crate) enum Lineage {
     Diverged(Bytes),
 }
 
-impl Lineage {
+impl KeyLineage {
     /// Updates the verdict from one key. `current` is the key in the cluster, and `past` is the
     /// same key in the backup, which was taken at `revision`.
     pub(super) fn observe(&mut self, revision: i64, past: Option<&KeyValue>, current: &KeyValue) {

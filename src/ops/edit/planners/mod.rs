@@ -13,9 +13,9 @@ mod undo;
 
 pub(crate) use copy::{CopyOptions, plan_copy};
 pub(crate) use cover::common_prefix;
-pub(crate) use coverage::Coverage;
+pub(crate) use coverage::PlanCoverage;
 pub(crate) use import::{Import, Prune};
-pub(crate) use lineage::Lineage;
-pub(crate) use origin::{Mismatch, find_mismatch, read_at};
+pub(crate) use lineage::KeyLineage;
+pub(crate) use origin::{BackupMismatch, find_mismatch, read_at};
 pub(crate) use revert::{Revert, plan_revert};
 pub(crate) use undo::{Undo, Undone};

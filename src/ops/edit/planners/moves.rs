@@ -11,9 +11,9 @@ use bytes::Bytes;
 
 use super::undo::{BATCH_KEYS, Undo};
 use crate::client::{Client, Error};
-use crate::keys::analysis::{Scope, Selector, SourceError};
+use crate::keys::analysis::{KeyScope, KeySelector, SourceError};
 use crate::ops::analysis::{LongReplay, may_read, readable_keys, visit_changes};
-use crate::ops::edit::{Action, Change, EditError, Plan, Revisions, Writer};
+use crate::ops::edit::{EditAction, EditError, EditPlan, EditWriter, KeyEdit, RevisionSet};
 use crate::pb::etcdserverpb::RangeRequest;
 use crate::pb::mvccpb::event::EventType;
 
@@ -41,12 +41,12 @@ impl Undo {
     /// Skips the changes of `plan` that could remove the only copy of a moved value.
     pub(crate) async fn keep_moved_values(
         &self,
-        mut plan: Plan,
+        mut plan: EditPlan,
         client: &Client,
-        selector: &Selector,
-        revisions: &Revisions,
+        selector: &KeySelector,
+        revisions: &RevisionSet,
         long_replay: LongReplay,
-    ) -> Result<Plan, EditError> {
+    ) -> Result<EditPlan, EditError> {
         let mut puts = Vec::new();
         for change in plan.changes()? {
             let change = change?;
@@ -77,8 +77,8 @@ impl Undo {
     }
 
     /// Returns the revision of the value that `change` removes.
-    fn undone_put(&self, change: &Change) -> Option<i64> {
-        let removes_value = matches!(change.action(), Action::Delete | Action::Overwrite);
+    fn undone_put(&self, change: &KeyEdit) -> Option<i64> {
+        let removes_value = matches!(change.action(), EditAction::Delete | EditAction::Overwrite);
         if !removes_value {
             return None;
         }
@@ -87,9 +87,9 @@ impl Undo {
 }
 
 /// Returns the keys in which to look for the old names. A user can move only those that it can read.
-async fn readable(client: &Client, selector: &Selector) -> Result<Selector, Error> {
-    if may_read(client, &Scope::Prefix(Vec::new())).await? {
-        return Ok(Selector::all());
+async fn readable(client: &Client, selector: &KeySelector) -> Result<KeySelector, Error> {
+    if may_read(client, &KeyScope::Prefix(Vec::new())).await? {
+        return Ok(KeySelector::all());
     }
     Ok(match readable_keys(client).await {
         Some((granted, 0)) => granted,
@@ -99,7 +99,7 @@ async fn readable(client: &Client, selector: &Selector) -> Result<Selector, Erro
 
 /// Hashes the value of each event's key. `at` maps the event's revision to the one to read.
 async fn hash_values(
-    reader: &mut Writer<'_>,
+    reader: &mut EditWriter<'_>,
     hasher: &RandomState,
     events: &[Event],
     at: fn(i64) -> i64,
@@ -129,7 +129,7 @@ impl<'a> Moves<'a> {
         if puts.is_empty() {
             deletions.clear();
         }
-        let mut reader = Writer::new(client);
+        let mut reader = EditWriter::new(client);
         let hasher = RandomState::new();
         let deleted =
             hash_values(&mut reader, &hasher, &deletions, |revision| revision - 1).await?;
@@ -143,7 +143,7 @@ impl<'a> Moves<'a> {
         })
     }
 
-    fn protect(&self, plan: Plan) -> Result<Plan, EditError> {
+    fn protect(&self, plan: EditPlan) -> Result<EditPlan, EditError> {
         let mut written = HashSet::new();
         for change in plan.changes()? {
             let change = change?;
@@ -175,7 +175,7 @@ impl<'a> Moves<'a> {
         Ok(plan.rewrite(|change| {
             let Some(revision) = self.undo.undone_put(change) else { return };
             let Some(value) = self.removed.get(&change.key) else { return };
-            let is_deletion = change.action() == Action::Delete;
+            let is_deletion = change.action() == EditAction::Delete;
             let is_last_copy = match sources.get_mut(&(revision, *value)) {
                 Some(Sources { has_lost_key: false, planned }) => {
                     // The old name can still be taken between the plan and the write.
@@ -189,7 +189,7 @@ impl<'a> Moves<'a> {
                 None => is_deletion && lossy.contains(&revision),
             };
             if is_last_copy {
-                change.set_action(Action::LastCopy);
+                change.set_action(EditAction::LastCopy);
                 change.risks.clear();
             }
         })?)

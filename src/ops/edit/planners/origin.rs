@@ -4,14 +4,14 @@ use bytes::Bytes;
 
 use crate::client::{Client, Error};
 use crate::inspect::analysis::FileSource;
-use crate::keys::analysis::{Source, SourceError};
-use crate::ops::edit::{EditError, Lineage, Revert};
+use crate::keys::analysis::{KeySource, SourceError};
+use crate::ops::edit::{EditError, KeyLineage, Revert};
 use crate::pb::errors;
 use crate::pb::etcdserverpb::{MemberListRequest, RangeRequest, RangeResponse};
 
 /// A reason to doubt a backup.
 #[derive(Debug)]
-pub(crate) enum Mismatch {
+pub(crate) enum BackupMismatch {
     /// The backup's revision is above the cluster's.
     Newer,
     /// The two disagree about this key at the backup's revision.
@@ -29,13 +29,13 @@ pub(crate) async fn find_mismatch(
     revert: &Revert,
     file: &FileSource<'_>,
     current: i64,
-) -> Result<Option<Mismatch>, EditError> {
+) -> Result<Option<BackupMismatch>, EditError> {
     let revision = file.revision();
     if revision > current {
-        return Ok(Some(Mismatch::Newer));
+        return Ok(Some(BackupMismatch::Newer));
     }
     let sample = match (&revert.lineage, &revert.newest) {
-        (Lineage::Diverged(key), _) => return Ok(Some(Mismatch::Key(key.clone()))),
+        (KeyLineage::Diverged(key), _) => return Ok(Some(BackupMismatch::Key(key.clone()))),
         (_, None) => return Ok(None),
         (_, Some(sample)) => sample,
     };
@@ -43,15 +43,15 @@ pub(crate) async fn find_mismatch(
         if reply.kvs.first() == Some(sample) {
             return Ok(None);
         }
-        return Ok(Some(Mismatch::Key(sample.key.clone())));
+        return Ok(Some(BackupMismatch::Key(sample.key.clone())));
     }
-    if revert.lineage == Lineage::Shared {
+    if revert.lineage == KeyLineage::Shared {
         return Ok(None);
     }
     let known = file.rows.member_ids().map_err(|error| SourceError::Read(error.into()))?;
     let members = client.member_list(MemberListRequest::default()).await?.members;
     let shares_member = members.iter().any(|member| known.contains(&member.id));
-    Ok((!shares_member).then_some(Mismatch::Unrelated))
+    Ok((!shares_member).then_some(BackupMismatch::Unrelated))
 }
 
 /// Reads a key at a revision. Returns `None` if that revision is compacted.

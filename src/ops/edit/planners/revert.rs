@@ -3,16 +3,18 @@
 use std::collections::BTreeSet;
 
 use super::states::{States, batches_of};
-use crate::keys::analysis::{Fetch, NO_PROGRESS, OnProgress, Selector, Source, join};
-use crate::ops::edit::{Action, Change, Coverage, EditError, Lineage, Plan, Review};
+use crate::keys::analysis::{Fetch, KeySelector, KeySource, NO_PROGRESS, OnProgress, join};
+use crate::ops::edit::{
+    EditAction, EditError, EditPlan, KeyEdit, KeyLineage, PlanCoverage, Review,
+};
 use crate::pb::mvccpb::KeyValue;
 
 /// A revert plan, with the evidence that the caller uses to detect a wrong backup or revision.
 #[derive(Default)]
 pub(crate) struct Revert {
-    pub(crate) plan: Plan,
-    pub(crate) lineage: Lineage,
-    pub(crate) coverage: Coverage,
+    pub(crate) plan: EditPlan,
+    pub(crate) lineage: KeyLineage,
+    pub(crate) coverage: PlanCoverage,
     /// The selected key that has the highest mod revision in the target.
     pub(crate) newest: Option<KeyValue>,
     /// The keys that were selected by exact name, but exist in neither the cluster nor the target.
@@ -22,9 +24,9 @@ pub(crate) struct Revert {
 /// With `restore_expired`, a key whose lease has ended is restored without a lease instead of being
 /// skipped.
 pub(crate) fn plan_revert(
-    cluster: &dyn Source,
-    target: &dyn Source,
-    selector: &Selector,
+    cluster: &dyn KeySource,
+    target: &dyn KeySource,
+    selector: &KeySelector,
     restore_expired: bool,
     mut review: Review<'_>,
     progress: OnProgress<'_>,
@@ -32,7 +34,7 @@ pub(crate) fn plan_revert(
     let past = target.scan(selector, Fetch::Values, NO_PROGRESS)?;
     let current = cluster.scan(selector, Fetch::Values, progress)?;
     let missing = selector.exact_keys().iter().cloned().collect();
-    let mut revert = Revert { missing, coverage: Coverage::new(selector), ..Revert::default() };
+    let mut revert = Revert { missing, coverage: PlanCoverage::new(selector), ..Revert::default() };
     for batch in batches_of(join(past, current)) {
         let batch = batch?;
         read_leases(&batch, &mut review)?;
@@ -49,7 +51,7 @@ pub(crate) fn plan_revert(
                     if !review.spares(current) {
                         revert.coverage.record_deletion(&current.key);
                     }
-                    Change::delete(current)
+                    KeyEdit::delete(current)
                 }
                 (None, None) => continue,
             };
@@ -66,7 +68,9 @@ pub(crate) fn plan_revert(
 pub(super) fn read_leases(batch: &[States], review: &mut Review<'_>) -> Result<(), EditError> {
     let needed = batch.iter().filter_map(|[past, current]| {
         let KeyValue { key, value, lease, .. } = past.as_ref().filter(|past| past.lease != 0)?;
-        Change::put(key.clone(), value.clone(), *lease, current.as_ref()).writes().then_some(*lease)
+        KeyEdit::put(key.clone(), value.clone(), *lease, current.as_ref())
+            .writes()
+            .then_some(*lease)
     });
     Ok(review.survey.read_leases(needed)?)
 }
@@ -77,8 +81,8 @@ pub(super) fn restore(
     current: Option<&KeyValue>,
     restore_expired: bool,
     review: &mut Review<'_>,
-) -> Result<Change, EditError> {
-    let put = |lease| Change::put(past.key.clone(), past.value.clone(), lease, current);
+) -> Result<KeyEdit, EditError> {
+    let put = |lease| KeyEdit::put(past.key.clone(), past.value.clone(), lease, current);
     let change = put(past.lease);
     if !change.writes() || past.lease == 0 || review.survey.has_lease(past.lease)? {
         return Ok(change);
@@ -86,5 +90,5 @@ pub(super) fn restore(
     if restore_expired {
         return Ok(put(0));
     }
-    Ok(Change { action: Action::Expired.into(), ..change })
+    Ok(KeyEdit { action: EditAction::Expired.into(), ..change })
 }

@@ -1,6 +1,6 @@
 //! Groups keys into batches, so that a planner can look up their leases together.
 
-use crate::keys::analysis::{SourceError, Stream};
+use crate::keys::analysis::{SourceError, SourceStream};
 use crate::ops::edit::write::next_batch;
 use crate::pb::mvccpb::KeyValue;
 
@@ -9,7 +9,7 @@ pub(super) type States = [Option<KeyValue>; 2];
 
 /// Returns the batches of a join. Do not continue after an error.
 pub(super) fn batches_of(
-    mut keys: Stream<'_, States>,
+    mut keys: SourceStream<'_, States>,
 ) -> impl Iterator<Item = Result<Vec<States>, SourceError>> {
     let size =
         |states: &States| states.iter().flatten().map(|it| it.key.len() + it.value.len()).sum();

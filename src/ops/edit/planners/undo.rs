@@ -13,9 +13,9 @@ use tokio::runtime::Runtime;
 
 use super::revert::{read_leases, restore};
 use crate::client::{Client, Error};
-use crate::keys::analysis::Selector;
+use crate::keys::analysis::KeySelector;
 use crate::ops::analysis::{AnalysisError, LongReplay, visit_changes, visit_deletions};
-use crate::ops::edit::{Action, Change, EditError, Plan, Review, Revisions, Writer};
+use crate::ops::edit::{EditAction, EditError, EditPlan, EditWriter, KeyEdit, Review, RevisionSet};
 use crate::pb::etcdserverpb::RangeRequest;
 use crate::pb::mvccpb::{KeyValue, event::EventType};
 
@@ -46,9 +46,9 @@ impl Undo {
     /// Reads the history up to the revision `current`. It omits compacted writes.
     pub(crate) async fn find(
         client: &Client,
-        selector: &Selector,
+        selector: &KeySelector,
         undone: Undone,
-        revisions: &Revisions,
+        revisions: &RevisionSet,
         current: i64,
         long_replay: LongReplay,
     ) -> Result<Self, AnalysisError> {
@@ -100,8 +100,8 @@ impl Undo {
         runtime: &Runtime,
         restore_expired: bool,
         mut review: Review<'_>,
-    ) -> Result<Plan, EditError> {
-        let mut reader = Writer::new(client);
+    ) -> Result<EditPlan, EditError> {
+        let mut reader = EditWriter::new(client);
         for batch in self.0.chunks(BATCH_KEYS) {
             let before = batch.iter().map(|(key, write)| RangeRequest {
                 revision: write.before,
@@ -116,11 +116,11 @@ impl Undo {
             for (is_unchanged, [past, current]) in unchanged.into_iter().zip(states) {
                 let mut change = match (&past, current.as_ref()) {
                     (Some(past), current) => restore(past, current, restore_expired, &mut review)?,
-                    (None, Some(current)) => Change::delete(current),
+                    (None, Some(current)) => KeyEdit::delete(current),
                     (None, None) => continue,
                 };
-                if change.action() != Action::Keep && !is_unchanged {
-                    change.set_action(Action::Modified);
+                if change.action() != EditAction::Keep && !is_unchanged {
+                    change.set_action(EditAction::Modified);
                 }
                 review.add(change, current.as_ref(), past.as_ref())?;
             }
@@ -131,7 +131,7 @@ impl Undo {
 
 /// Returns for each key whether its `current` state is the one that its write left.
 async fn find_unchanged(
-    reader: &mut Writer<'_>,
+    reader: &mut EditWriter<'_>,
     batch: &[(Bytes, Write)],
     current: &[Option<KeyValue>],
 ) -> Result<Vec<bool>, Error> {

@@ -5,7 +5,7 @@
 
 use std::collections::{HashMap, HashSet};
 
-use crate::keys::kubernetes::{Lifecycle, Location};
+use crate::keys::kubernetes::{Lifecycle, ObjectLocation};
 
 #[derive(Debug, PartialEq, Eq, Hash)]
 enum Dependent {
@@ -25,7 +25,7 @@ pub(super) struct ClusterOwners {
 
 impl ClusterOwners {
     /// Records a live object.
-    pub(super) fn add(&mut self, key: &[u8], location: Location<'_>, object: &Lifecycle) {
+    pub(super) fn add(&mut self, key: &[u8], location: ObjectLocation<'_>, object: &Lifecycle) {
         if location.is_cluster_custom_resource() {
             self.uids.insert(key.to_vec(), object.uid.clone());
         }

@@ -5,7 +5,7 @@ use std::collections::HashMap;
 
 use bytes::Bytes;
 
-use crate::ops::edit::{Action, Change};
+use crate::ops::edit::{EditAction, KeyEdit};
 
 /// A revision limit: writes and deletions that are newer than `revision` must not be undone.
 #[derive(Debug)]
@@ -19,17 +19,17 @@ pub(crate) struct Cutoff {
 impl Cutoff {
     /// Returns the reason to skip `change`, if it may undo a write or a deletion that is newer than
     /// the cutoff.
-    pub(super) fn objection(&self, change: &Change) -> Option<Action> {
+    pub(super) fn objection(&self, change: &KeyEdit) -> Option<EditAction> {
         let is_newer = |revision| revision > self.revision;
         if change.source.as_ref().is_some_and(|source| is_newer(source.mod_revision)) {
-            return change.writes().then_some(Action::Modified);
+            return change.writes().then_some(EditAction::Modified);
         }
         let is_modified = match (change.action(), &self.deleted) {
-            (Action::Overwrite | Action::Delete, _) => is_newer(change.revision),
-            (Action::Create, Some(deleted)) => deleted.contains_key(&change.key),
-            (Action::Create, None) => return Some(Action::MaybeDeleted),
+            (EditAction::Overwrite | EditAction::Delete, _) => is_newer(change.revision),
+            (EditAction::Create, Some(deleted)) => deleted.contains_key(&change.key),
+            (EditAction::Create, None) => return Some(EditAction::MaybeDeleted),
             _ => false,
         };
-        is_modified.then_some(Action::Modified)
+        is_modified.then_some(EditAction::Modified)
     }
 }

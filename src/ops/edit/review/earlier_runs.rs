@@ -10,7 +10,7 @@ use bytes::Bytes;
 
 use super::Cutoff;
 use crate::client::{Client, Error};
-use crate::ops::edit::{Action, Change, CopyOptions, Revisions, Writer};
+use crate::ops::edit::{CopyOptions, EditAction, EditWriter, KeyEdit, RevisionSet};
 use crate::pb::etcdserverpb::RangeRequest;
 use crate::pb::mvccpb::KeyValue;
 
@@ -55,8 +55,10 @@ struct Claim {
 
 impl Traces {
     /// Notes a change that has a value for its key.
-    pub(super) fn add_put(&mut self, change: &Change, cutoff: &Cutoff) {
-        if change.action() == Action::Keep && !change.writes() && change.revision > cutoff.revision
+    pub(super) fn add_put(&mut self, change: &KeyEdit, cutoff: &Cutoff) {
+        if change.action() == EditAction::Keep
+            && !change.writes()
+            && change.revision > cutoff.revision
         {
             self.matching.insert(change.revision);
         }
@@ -76,9 +78,9 @@ impl Traces {
         client: &Client,
         cutoff: &Cutoff,
         goal: Goal<'_>,
-    ) -> Result<Revisions, Error> {
+    ) -> Result<RevisionSet, Error> {
         let mut own = self.matching.clone();
-        let mut reader = Writer::new(client);
+        let mut reader = EditWriter::new(client);
         // The batches bound the values in memory.
         for claims in self.claims(cutoff, goal).chunks(64) {
             let read = |key: &Bytes, revision| RangeRequest { revision, ..RangeRequest::new(key) };

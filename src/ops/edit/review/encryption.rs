@@ -4,14 +4,14 @@
 //! not at hand, so the live objects of the resource show what it reads. Keys are compared by provider
 //! and name. A given configuration is checked as well, which also finds another key of the same name.
 
-use super::survey::Survey;
+use super::survey::EditSurvey;
 use crate::keys::analysis::SourceError;
-use crate::keys::kubernetes::{Inspection, Location};
+use crate::keys::kubernetes::{Inspection, ObjectLocation};
 use crate::pb::mvccpb::KeyValue;
 
 /// The evidence for [`Risk::EncryptionKey`](crate::ops::edit::Risk::EncryptionKey).
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, prost::Message)]
-pub(crate) struct Unreadable {
+pub(crate) struct UnreadableValue {
     /// The key that the value is encrypted with. It is absent for a value without encryption.
     #[prost(string, optional, tag = "1")]
     pub(crate) key: Option<String>,
@@ -25,12 +25,12 @@ pub(crate) struct Unreadable {
 
 /// Checks the value `new`, which has the contents `object` and replaces `old`.
 pub(super) fn find_unreadable(
-    survey: &mut Survey<'_>,
-    location: Location<'_>,
+    survey: &mut EditSurvey<'_>,
+    location: ObjectLocation<'_>,
     old: Option<&KeyValue>,
     new: &KeyValue,
     object: &Inspection,
-) -> Result<Option<Unreadable>, SourceError> {
+) -> Result<Option<UnreadableValue>, SourceError> {
     let decoder = survey.decoder;
     let key = decoder.encryption_key(&new.value);
     if key.is_none() && object.object().is_none() {
@@ -53,7 +53,7 @@ pub(super) fn find_unreadable(
     if !by_configuration && is_unused == Some(false) {
         return Ok(None);
     }
-    Ok(Some(Unreadable {
+    Ok(Some(UnreadableValue {
         key: key.map(|key| key.to_string()),
         by_configuration,
         is_unchecked: is_unused.is_none(),

@@ -6,7 +6,7 @@
 //! If an export contains a lock that nobody holds, the risk `lock` is only a warning.
 
 use crate::client::{Client, Code, Error, RangeCursor};
-use crate::ops::edit::{Action, Change, Risk};
+use crate::ops::edit::{EditAction, EditRisk, KeyEdit};
 use crate::pb::etcdserverpb::RangeRequest;
 use crate::pb::mvccpb::KeyValue;
 
@@ -49,10 +49,10 @@ pub(super) async fn is_held(client: &Client, prefix: &[u8]) -> Result<bool, Erro
 }
 
 /// Adds a risk if `change` seems to create a lock's key without its lease.
-pub(super) fn mark_permanent_lock(change: &mut Change, wanted: &KeyValue) {
+pub(super) fn mark_permanent_lock(change: &mut KeyEdit, wanted: &KeyValue) {
     // A map has neither revisions nor leases, so only the name can tell. Other sources record leases.
     let may_be_lock = wanted.mod_revision == 0 || is_lock(wanted);
-    if !may_be_lock || change.action() != Action::Create || change.lease != 0 {
+    if !may_be_lock || change.action() != EditAction::Create || change.lease != 0 {
         return;
     }
     let Some(id @ MIN_CHOSEN_LEASE..) = lease_in_name(&change.key) else { return };
@@ -60,7 +60,7 @@ pub(super) fn mark_permanent_lock(change: &mut Change, wanted: &KeyValue) {
     // A decimal number, such as a timestamp, is a common name for a key with a value.
     let is_number = name.bytes().all(|digit| digit.is_ascii_digit()) && !change.value.is_empty();
     if change.key.ends_with(format!("/{name}").as_bytes()) && !is_number {
-        change.push_risks(Risk::PermanentLock);
+        change.push_risks(EditRisk::PermanentLock);
     }
 }
 

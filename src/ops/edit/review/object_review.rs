@@ -22,18 +22,19 @@ use bytes::Bytes;
 
 use super::encryption::find_unreadable;
 use super::orphans::{Orphans, Ownership, Replacement};
-use super::survey::{Survey, claim_path};
+use super::survey::{EditSurvey, claim_path};
 use crate::keys::analysis::SourceError;
 use crate::keys::kubernetes::{
-    Binding, Decoder, Inspection, Lifecycle, Location, Replicas, Root, Storage,
+    Binding, ClaimRelation, Inspection, KubernetesRoot, Lifecycle, ObjectDecoder, ObjectLocation,
+    Replicas,
 };
-use crate::ops::edit::{Risk, Unreadable};
+use crate::ops::edit::{EditRisk, UnreadableValue};
 use crate::pb::mvccpb::KeyValue;
 
 #[derive(Debug, Default)]
 pub(super) struct Findings {
-    pub(super) risks: Vec<Risk>,
-    pub(super) unreadable: Option<Unreadable>,
+    pub(super) risks: Vec<EditRisk>,
+    pub(super) unreadable: Option<UnreadableValue>,
     /// The key of the restored claim that the new value is bound to.
     pub(super) claim_key: Bytes,
     pub(super) is_rescue: bool,
@@ -60,8 +61,8 @@ enum Claim {
 }
 
 pub(super) struct ObjectReview<'a> {
-    root: &'a Root,
-    decoder: &'a Decoder,
+    root: &'a KubernetesRoot,
+    decoder: &'a ObjectDecoder,
     /// The claims of the plan, by UID. In key order, claims precede volumes.
     claims: HashMap<String, Claim>,
     orphans: Orphans,
@@ -72,7 +73,7 @@ pub(super) struct ObjectReview<'a> {
 }
 
 impl<'a> ObjectReview<'a> {
-    pub(super) fn new(root: &'a Root, decoder: &'a Decoder) -> Self {
+    pub(super) fn new(root: &'a KubernetesRoot, decoder: &'a ObjectDecoder) -> Self {
         Self {
             root,
             decoder,
@@ -97,14 +98,14 @@ impl<'a> ObjectReview<'a> {
     }
 
     /// Finds the owners of the protected objects, once the plan is complete.
-    pub(super) fn ownership(&self, survey: &mut Survey<'_>) -> Result<Ownership, SourceError> {
+    pub(super) fn ownership(&self, survey: &mut EditSurvey<'_>) -> Result<Ownership, SourceError> {
         self.orphans.find(survey, self.has_unread_owner)
     }
 
     /// Finds the risks of replacing `old` with `new`. `None` means that the key is absent.
     pub(super) fn assess(
         &mut self,
-        survey: &mut Survey<'_>,
+        survey: &mut EditSurvey<'_>,
         old: Option<&KeyValue>,
         new: Option<&KeyValue>,
     ) -> Result<Findings, SourceError> {
@@ -115,7 +116,7 @@ impl<'a> ObjectReview<'a> {
         if matches!((&before, &after), (Inspection::Foreign, Inspection::Foreign)) {
             return Ok(found);
         }
-        let location = old.or(new).and_then(|pair| Location::of(self.root, &pair.key));
+        let location = old.or(new).and_then(|pair| ObjectLocation::of(self.root, &pair.key));
         if let (Inspection::Encrypted | Inspection::Damaged, Some(location)) = (&after, location) {
             self.has_unread_claim |= location.key.resource == b"persistentvolumeclaims";
             self.has_unread_owner |= !location.is_plain_data();
@@ -138,18 +139,22 @@ impl<'a> ObjectReview<'a> {
             }
             (Inspection::Object(old), _) => self.removal_risk(survey, location, old)?,
             (Inspection::Encrypted, _) if location.is_some_and(|it| !it.is_plain_data()) => {
-                Some(Risk::Undecodable)
+                Some(EditRisk::Undecodable)
             }
             _ => {
                 let usually_has_finalizers = location.is_some_and(|it| it.usually_has_finalizers());
-                Some(if usually_has_finalizers { Risk::Undecodable } else { Risk::Unchecked })
+                Some(if usually_has_finalizers {
+                    EditRisk::Undecodable
+                } else {
+                    EditRisk::Unchecked
+                })
             }
         };
         found.risks.extend(risk);
         if let Some((new, location)) = new.zip(location) {
             found.unreadable = find_unreadable(survey, location, old, new, &after)?;
             if found.unreadable.is_some() {
-                found.risks.push(Risk::EncryptionKey);
+                found.risks.push(EditRisk::EncryptionKey);
             }
         }
         let [old_uid, new_uid] = [&before, &after].map(|it| it.object().map(|it| &it.uid));
@@ -160,15 +165,15 @@ impl<'a> ObjectReview<'a> {
         if let Inspection::Object(new) = after {
             found.risks.extend(self.release_risk(survey, location, before.object(), &new)?);
             match (&new.storage, location) {
-                (Storage::Erasable(binding), _) => found.erasable = Some(binding.clone()),
-                (Storage::StatefulSet(replicas), Some(location)) => {
+                (ClaimRelation::Erasable(binding), _) => found.erasable = Some(binding.clone()),
+                (ClaimRelation::StatefulSet(replicas), Some(location)) => {
                     let risk = scale_down_risk(survey, location, before.object(), &new, replicas);
                     found.risks.extend(risk?);
                 }
                 _ => {}
             }
             if new.is_terminating && !before.object().is_some_and(|old| old.is_terminating) {
-                found.risks.push(Risk::Terminating);
+                found.risks.push(EditRisk::Terminating);
             }
             if let Some(Claim::Restored(key)) =
                 new.claim.as_ref().and_then(|it| self.claims.get(it))
@@ -186,16 +191,16 @@ impl<'a> ObjectReview<'a> {
     /// Returns a risk if `new` is a volume that loses its claim, or that is erased for lack of one.
     fn release_risk(
         &self,
-        survey: &mut Survey<'_>,
-        location: Option<Location<'_>>,
+        survey: &mut EditSurvey<'_>,
+        location: Option<ObjectLocation<'_>>,
         old: Option<&Lifecycle>,
         new: &Lifecycle,
-    ) -> Result<Option<Risk>, SourceError> {
+    ) -> Result<Option<EditRisk>, SourceError> {
         if old.is_some_and(|old| old.claim.is_some() && old.claim != new.claim) {
-            return Ok(Some(Risk::Release));
+            return Ok(Some(EditRisk::Release));
         }
         let (Some(claim), Some(location)) = (&new.claim, location) else { return Ok(None) };
-        let mut risk = Risk::Release;
+        let mut risk = EditRisk::Release;
         let is_at_risk = match (old, self.claims.get(claim)) {
             (_, Some(Claim::Updated | Claim::Restored(_))) => false,
             (None, Some(Claim::Skipped)) => true,
@@ -203,7 +208,7 @@ impl<'a> ObjectReview<'a> {
             (None, None) => {
                 let objects = survey.objects(location.root, None)?;
                 if !objects.is_complete || self.has_unread_claim {
-                    risk = Risk::UncheckedVolume;
+                    risk = EditRisk::UncheckedVolume;
                 }
                 // No controller watches a root without objects.
                 !objects.is_complete || !objects.uids.is_empty()
@@ -221,12 +226,16 @@ impl<'a> ObjectReview<'a> {
     /// Returns the risk of deleting an object, or of giving it another UID.
     fn removal_risk(
         &self,
-        survey: &mut Survey<'_>,
-        location: Option<Location<'_>>,
+        survey: &mut EditSurvey<'_>,
+        location: Option<ObjectLocation<'_>>,
         object: &Lifecycle,
-    ) -> Result<Option<Risk>, SourceError> {
+    ) -> Result<Option<EditRisk>, SourceError> {
         if object.needs_protection() {
-            return Ok(Some(if object.is_bound { Risk::BoundVolume } else { Risk::Finalizers }));
+            return Ok(Some(if object.is_bound {
+                EditRisk::BoundVolume
+            } else {
+                EditRisk::Finalizers
+            }));
         }
         let Some(location) = location.filter(|it| !it.is_event() && !object.uid.is_empty()) else {
             return Ok(None);
@@ -234,35 +243,35 @@ impl<'a> ObjectReview<'a> {
         // The dependents of a namespaced object are in its namespace.
         let objects = survey.objects(location.root, location.namespace(object))?;
         if objects.protected_owners.contains(&object.uid) {
-            return Ok(Some(Risk::Dependents));
+            return Ok(Some(EditRisk::Dependents));
         }
         if location.is_definition() && objects.protected_definitions.contains(location.key.name) {
-            return Ok(Some(Risk::Definition));
+            return Ok(Some(EditRisk::Definition));
         }
-        if let Storage::Pod { claims, .. } = &object.storage {
+        if let ClaimRelation::Pod { claims, .. } = &object.storage {
             let stays = |(uid, is_active): &(String, bool)| {
                 *is_active && *uid != object.uid && !self.orphans.removed.contains(uid)
             };
             let paths = claims.iter().map(|name| claim_path(location, name.as_bytes()));
             let mut claims = paths.filter_map(|path| objects.claims.get(&path));
             if claims.any(|claim| claim.is_terminating && !claim.pods.iter().any(stays)) {
-                return Ok(Some(Risk::TerminatingClaim));
+                return Ok(Some(EditRisk::TerminatingClaim));
             }
         }
-        Ok((!objects.is_complete).then_some(Risk::Unchecked))
+        Ok((!objects.is_complete).then_some(EditRisk::Unchecked))
     }
 
     /// Returns the risk of writing another value of the same object. The value itself can make
     /// Kubernetes delete the object.
     fn assess_update(
         &self,
-        survey: &mut Survey<'_>,
-        location: Option<Location<'_>>,
+        survey: &mut EditSurvey<'_>,
+        location: Option<ObjectLocation<'_>>,
         [old, new]: [&Lifecycle; 2],
         found: &mut Findings,
-    ) -> Result<Option<Risk>, SourceError> {
+    ) -> Result<Option<EditRisk>, SourceError> {
         // The garbage collector keeps an object as long as one of its owners exists.
-        let has_live_owner = |survey: &mut Survey<'_>| -> Result<bool, SourceError> {
+        let has_live_owner = |survey: &mut EditSurvey<'_>| -> Result<bool, SourceError> {
             let Some(location) = location else { return Ok(false) };
             let live = &survey.objects(location.root, None)?.uids;
             Ok(new.owners.iter().any(|owner| live.contains(owner)))
@@ -277,13 +286,13 @@ impl<'a> ObjectReview<'a> {
         if !starts_deletion && !changes_owners {
             return Ok(None);
         }
-        if !self.removal_risk(survey, location, old)?.is_some_and(Risk::is_blocking) {
+        if !self.removal_risk(survey, location, old)?.is_some_and(EditRisk::is_blocking) {
             return Ok(None);
         }
         if starts_deletion {
-            return Ok(Some(Risk::Collection));
+            return Ok(Some(EditRisk::Collection));
         }
-        let Some(location) = location else { return Ok(Some(Risk::Collection)) };
+        let Some(location) = location else { return Ok(Some(EditRisk::Collection)) };
         if !has_live_owner(survey)? {
             let owners = (new.owners.clone(), location.root.to_vec());
             found.effect.replacement.absent_owners = Some(owners);
@@ -295,13 +304,13 @@ impl<'a> ObjectReview<'a> {
 /// Returns the risk of writing an object that cannot be read. A volume can name a missing claim, and
 /// a claim can name a missing owner.
 fn unread_risk(
-    survey: &mut Survey<'_>,
-    location: Option<Location<'_>>,
-) -> Result<Option<Risk>, SourceError> {
+    survey: &mut EditSurvey<'_>,
+    location: Option<ObjectLocation<'_>>,
+) -> Result<Option<EditRisk>, SourceError> {
     let Some(location) = location else { return Ok(None) };
     let risk = match location.key.resource {
-        b"persistentvolumes" => Risk::UncheckedVolume,
-        b"persistentvolumeclaims" => Risk::UncheckedOwner,
+        b"persistentvolumes" => EditRisk::UncheckedVolume,
+        b"persistentvolumeclaims" => EditRisk::UncheckedOwner,
         _ => return Ok(None),
     };
     Ok((!survey.objects(location.root, None)?.is_empty()).then_some(risk))
@@ -312,17 +321,17 @@ fn unread_risk(
 /// The controller deletes the claims of each Pod outside the ordinals. Such a Pod can also be left
 /// from a StatefulSet that no longer exists.
 fn scale_down_risk(
-    survey: &mut Survey<'_>,
-    location: Location<'_>,
+    survey: &mut EditSurvey<'_>,
+    location: ObjectLocation<'_>,
     old: Option<&Lifecycle>,
     new: &Lifecycle,
     replicas: &Replicas,
-) -> Result<Option<Risk>, SourceError> {
+) -> Result<Option<EditRisk>, SourceError> {
     if replicas.deleted_templates.is_empty() {
         return Ok(None);
     }
     let before = match old.map(|old| &old.storage) {
-        Some(Storage::StatefulSet(old)) => old.ordinals.clone(),
+        Some(ClaimRelation::StatefulSet(old)) => old.ordinals.clone(),
         _ => 0..0,
     };
     let objects = survey.objects(location.root, location.namespace(new))?;
@@ -335,9 +344,9 @@ fn scale_down_risk(
                 && !replicas.ordinals.contains(&ordinal)
                 && (before.contains(&ordinal) || !claim.pods.is_empty())
             {
-                return Ok(Some(Risk::ScaleDown));
+                return Ok(Some(EditRisk::ScaleDown));
             }
         }
     }
-    Ok((!objects.is_complete && before != replicas.ordinals).then_some(Risk::Unchecked))
+    Ok((!objects.is_complete && before != replicas.ordinals).then_some(EditRisk::Unchecked))
 }

@@ -7,7 +7,7 @@ use std::collections::{HashMap, HashSet};
 
 use bytes::Bytes;
 
-use super::survey::Survey;
+use super::survey::EditSurvey;
 use crate::keys::analysis::SourceError;
 use crate::keys::kubernetes::Lifecycle;
 
@@ -59,7 +59,7 @@ impl Orphans {
     /// `has_unread_owner` means that the plan writes a possible owner whose UID cannot be read.
     pub(super) fn find(
         &self,
-        survey: &mut Survey<'_>,
+        survey: &mut EditSurvey<'_>,
         has_unread_owner: bool,
     ) -> Result<Ownership, SourceError> {
         let mut found = Ownership::default();
@@ -93,7 +93,7 @@ impl Orphans {
         &self,
         uid: &str,
         root: &[u8],
-        survey: &mut Survey<'_>,
+        survey: &mut EditSurvey<'_>,
     ) -> Result<bool, SourceError> {
         let Some(ancestors) = self.ancestors_outside_plan(uid) else { return Ok(true) };
         let live = &survey.objects(root, None)?.uids;

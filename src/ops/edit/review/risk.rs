@@ -2,7 +2,7 @@
 
 /// The most serious risks come first.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, prost::Enumeration)]
-pub(crate) enum Risk {
+pub(crate) enum EditRisk {
     /// A bound claim or volume is deleted or gets another UID.
     BoundVolume = 0,
     /// An object with finalizers is deleted or gets another UID.
@@ -41,7 +41,7 @@ pub(crate) enum Risk {
     PermanentLock = 17,
 }
 
-impl Risk {
+impl EditRisk {
     /// Returns whether the change is normally skipped. Any other risk is only a warning.
     pub(crate) fn is_blocking(self) -> bool {
         self <= Self::Lock

@@ -11,8 +11,12 @@ use tokio::runtime::Runtime;
 use super::cluster_owners::ClusterOwners;
 use super::locks::is_held;
 use crate::client::{Client, Code, Error, Pipeline};
-use crate::keys::analysis::{Fetch, NO_PROGRESS, ObjectFilter, Selector, Source, SourceError};
-use crate::keys::kubernetes::{Decoder, Inspection, KeyName, Lifecycle, Location, Root, Storage};
+use crate::keys::analysis::{
+    Fetch, KeySelector, KeySource, NO_PROGRESS, ObjectFilter, SourceError,
+};
+use crate::keys::kubernetes::{
+    ClaimRelation, Inspection, KeyName, KubernetesRoot, Lifecycle, ObjectDecoder, ObjectLocation,
+};
 use crate::ops::analysis::{AnalysisError, ClusterSource, granted_ttls};
 use crate::pb::etcdserverpb::RangeRequest;
 use crate::pb::mvccpb::KeyValue;
@@ -50,8 +54,8 @@ impl Objects {
 
     /// Records the claims that a Pod mounts, and returns whether one of them is terminating. In key
     /// order, claims precede Pods.
-    fn add_mounts(&mut self, location: Location<'_>, object: &Lifecycle) -> bool {
-        let Storage::Pod { claims, is_active } = &object.storage else { return false };
+    fn add_mounts(&mut self, location: ObjectLocation<'_>, object: &Lifecycle) -> bool {
+        let ClaimRelation::Pod { claims, is_active } = &object.storage else { return false };
         let mut is_terminating = false;
         for name in claims {
             if let Some(claim) = self.claims.get_mut(&claim_path(location, name.as_bytes())) {
@@ -71,28 +75,32 @@ pub(super) struct BoundClaim {
 }
 
 /// Returns `NAMESPACE/NAME` for a claim in the namespace of `neighbor`.
-pub(super) fn claim_path(neighbor: Location<'_>, name: &[u8]) -> Vec<u8> {
+pub(super) fn claim_path(neighbor: ObjectLocation<'_>, name: &[u8]) -> Vec<u8> {
     [neighbor.key.namespace.unwrap_or_default(), b"/", name].concat()
 }
 
 /// A root, and optionally one of its namespaces.
 type Area = (Vec<u8>, Option<String>);
 
-pub(in crate::ops::edit) struct Survey<'a> {
+pub(in crate::ops::edit) struct EditSurvey<'a> {
     pub(in crate::ops::edit) client: &'a Client,
     pub(in crate::ops::edit) runtime: &'a Runtime,
-    pub(super) decoder: &'a Decoder,
+    pub(super) decoder: &'a ObjectDecoder,
     pipeline: Pipeline,
     leases: HashMap<i64, bool>,
     /// Whether a lock is held, by the prefix of its keys.
     locks: HashMap<Vec<u8>, bool>,
     objects: HashMap<Area, Objects>,
-    /// The answers of [`Survey::is_unused`], by the prefix of a resource.
+    /// The answers of [`EditSurvey::is_unused`], by the prefix of a resource.
     encryption_keys: BTreeMap<(Vec<u8>, Option<KeyName>), Option<bool>>,
 }
 
-impl<'a> Survey<'a> {
-    pub(super) fn new(client: &'a Client, runtime: &'a Runtime, decoder: &'a Decoder) -> Self {
+impl<'a> EditSurvey<'a> {
+    pub(super) fn new(
+        client: &'a Client,
+        runtime: &'a Runtime,
+        decoder: &'a ObjectDecoder,
+    ) -> Self {
         Self {
             client,
             runtime,
@@ -115,7 +123,7 @@ impl<'a> Survey<'a> {
         self.leases.insert(id, true);
     }
 
-    /// Reads the missing answers of [`Survey::has_lease`] concurrently.
+    /// Reads the missing answers of [`EditSurvey::has_lease`] concurrently.
     pub(in crate::ops::edit) fn read_leases(
         &mut self,
         ids: impl IntoIterator<Item = i64>,
@@ -134,7 +142,7 @@ impl<'a> Survey<'a> {
         Ok(self.locks[prefix])
     }
 
-    /// Reads the missing answers of [`Survey::is_lock_held`] concurrently.
+    /// Reads the missing answers of [`EditSurvey::is_lock_held`] concurrently.
     pub(super) fn read_locks(
         &mut self,
         prefixes: impl IntoIterator<Item = Vec<u8>>,
@@ -158,7 +166,7 @@ impl<'a> Survey<'a> {
     /// not encrypted, so only the resource's own objects can show that it must be.
     pub(super) fn is_unused(
         &mut self,
-        location: Location<'_>,
+        location: ObjectLocation<'_>,
         name: &Option<KeyName>,
     ) -> Result<Option<bool>, SourceError> {
         let entry = (location.key.collection.to_vec(), name.clone());
@@ -174,7 +182,7 @@ impl<'a> Survey<'a> {
         {
             if !has_objects {
                 is_readable &=
-                    self.scan(&Selector::prefix(prefix), Fetch::Values, &mut |pair| {
+                    self.scan(&KeySelector::prefix(prefix), Fetch::Values, &mut |pair| {
                         has_objects = true;
                         let key = self.decoder.encryption_key(&pair.value);
                         has_evidence |= key.is_some() || prefix == location.key.collection;
@@ -207,11 +215,11 @@ impl<'a> Survey<'a> {
 
     fn read_objects(&self, (root, namespace): &Area) -> Result<Objects, SourceError> {
         let filter = ObjectFilter {
-            root: Root::new(vec![root.clone()]),
+            root: KubernetesRoot::new(vec![root.clone()]),
             namespaces: namespace.iter().cloned().collect(),
             ..ObjectFilter::default()
         };
-        let selector = Selector::new(vec![root.clone()], Vec::new(), filter);
+        let selector = KeySelector::new(vec![root.clone()], Vec::new(), filter);
         let mut objects = Objects::default();
         let mut owners = HashMap::new();
         let mut pending = Vec::new();
@@ -222,7 +230,7 @@ impl<'a> Survey<'a> {
             if pair.lease != 0 {
                 return ControlFlow::Continue(());
             }
-            let location = selector.root().parse(&pair.key).map(|key| Location { root, key });
+            let location = selector.root().parse(&pair.key).map(|key| ObjectLocation { root, key });
             let definition = location.and_then(|it| it.definition());
             let claim = location.filter(|it| it.key.resource == b"persistentvolumeclaims");
             let claim = claim.map(|it| claim_path(it, it.key.name));
@@ -290,7 +298,7 @@ impl<'a> Survey<'a> {
     /// Returns false if the user may not read the selected keys.
     pub(super) fn scan(
         &self,
-        selector: &Selector,
+        selector: &KeySelector,
         fetch: Fetch<'_>,
         visit: &mut dyn FnMut(KeyValue) -> ControlFlow<()>,
     ) -> Result<bool, SourceError> {

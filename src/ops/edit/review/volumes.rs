@@ -12,10 +12,12 @@ use std::ops::ControlFlow;
 use bytes::Bytes;
 use tokio::runtime::Runtime;
 
-use super::survey::Survey;
+use super::survey::EditSurvey;
 use crate::client::{Client, prefix_end};
-use crate::keys::analysis::{Fetch, Selector, SourceError};
-use crate::keys::kubernetes::{Binding, Decoder, Inspection, Location, Root, Storage};
+use crate::keys::analysis::{Fetch, KeySelector, SourceError};
+use crate::keys::kubernetes::{
+    Binding, ClaimRelation, Inspection, KubernetesRoot, ObjectDecoder, ObjectLocation,
+};
 
 /// Calico's own datastore. Its keys and values look like custom resources, but it has no volumes.
 const CALICO_ROOT: &[u8] = b"/calico/resources/v3/";
@@ -42,16 +44,16 @@ impl VolumesAtRisk {
     pub(crate) fn of_range(
         client: &Client,
         runtime: &Runtime,
-        known: &Root,
+        known: &KubernetesRoot,
         [start, end]: [&[u8]; 2],
     ) -> Result<Self, SourceError> {
-        let decoder = Decoder::default();
-        let mut survey = Survey::new(client, runtime, &decoder);
+        let decoder = ObjectDecoder::default();
+        let mut survey = EditSurvey::new(client, runtime, &decoder);
         let is_key = end.is_empty();
         let shared = start.iter().zip(end).take_while(|(a, b)| a == b).count();
         let enclosing =
             if is_key || end == &prefix_end(start)[..] { start } else { &start[..shared] };
-        let location = Location::of(known, enclosing);
+        let location = ObjectLocation::of(known, enclosing);
         if location.is_some_and(|it| it.is_plain_data()) {
             return Ok(Self::default());
         }
@@ -60,7 +62,7 @@ impl VolumesAtRisk {
         let roots = if is_key {
             BTreeSet::from_iter(location.map(|it| it.root.to_vec()))
         } else {
-            let defaults = Root::default();
+            let defaults = KubernetesRoot::default();
             let listed = known.prefixes().chain(defaults.prefixes());
             let listed = listed.filter(overlaps).map(<[u8]>::to_vec);
             listed.chain(find_roots(&survey, known, [start, end])?).collect()
@@ -71,11 +73,11 @@ impl VolumesAtRisk {
                 continue;
             }
             let selector = if is_key {
-                Selector::key(start)
+                KeySelector::key(start)
             } else if enclosing.starts_with(root) {
-                Selector::prefix(enclosing)
+                KeySelector::prefix(enclosing)
             } else {
-                Selector::prefix(root)
+                KeySelector::prefix(root)
             };
             survey.scan(&selector, Fetch::Keys, &mut |pair| {
                 if !is_before_end(&pair.key) {
@@ -93,7 +95,7 @@ impl VolumesAtRisk {
 
 /// Returns whether the volumes of `root` can be at risk from deleting a range.
 fn may_erase_volumes(
-    survey: &Survey<'_>,
+    survey: &EditSurvey<'_>,
     root: &[u8],
     [start, end]: [&[u8]; 2],
 ) -> Result<bool, SourceError> {
@@ -113,15 +115,15 @@ fn may_erase_volumes(
 /// Returns the possible roots at the start of a range, up to the first one that lacks the
 /// Namespace `default`. It reads no value, because a large one can exceed the client's limits.
 fn find_roots(
-    survey: &Survey<'_>,
-    known: &Root,
+    survey: &EditSurvey<'_>,
+    known: &KubernetesRoot,
     [start, end]: [&[u8]; 2],
 ) -> Result<Vec<Vec<u8>>, SourceError> {
     let mut roots = Vec::new();
     let mut start = start.to_vec();
     while (end == b"\0" || &start[..] < end)
         && let Some(pair) = survey.first([&start, end], Fetch::Keys)?
-        && let Some(Location { root, .. }) = Location::of(known, &pair.key)
+        && let Some(ObjectLocation { root, .. }) = ObjectLocation::of(known, &pair.key)
     {
         start = prefix_end(root).to_vec();
         roots.push(root.to_vec());
@@ -150,9 +152,12 @@ pub(crate) struct Exposure {
 
 impl Exposure {
     /// Records that the object under `key` is deleted or replaced.
-    pub(crate) fn add(&mut self, known: &Root, key: &[u8]) {
-        let can_affect_claims = |it: &Location<'_>| !it.is_plain_data() && it.root != CALICO_ROOT;
-        let Some(location) = Location::of(known, key).filter(can_affect_claims) else { return };
+    pub(crate) fn add(&mut self, known: &KubernetesRoot, key: &[u8]) {
+        let can_affect_claims =
+            |it: &ObjectLocation<'_>| !it.is_plain_data() && it.root != CALICO_ROOT;
+        let Some(location) = ObjectLocation::of(known, key).filter(can_affect_claims) else {
+            return;
+        };
         let root = location.root;
         if location.is_cluster_custom_resource() {
             self.roots.entry(root.to_vec()).or_default().owners.push(key.to_vec());
@@ -169,10 +174,13 @@ impl Exposure {
         client: &Client,
         runtime: &Runtime,
     ) -> Result<VolumesAtRisk, SourceError> {
-        self.volumes(&mut Survey::new(client, runtime, &Decoder::default()))
+        self.volumes(&mut EditSurvey::new(client, runtime, &ObjectDecoder::default()))
     }
 
-    pub(super) fn volumes(&self, survey: &mut Survey<'_>) -> Result<VolumesAtRisk, SourceError> {
+    pub(super) fn volumes(
+        &self,
+        survey: &mut EditSurvey<'_>,
+    ) -> Result<VolumesAtRisk, SourceError> {
         let mut found = VolumesAtRisk::default();
         for (root, Changed { namespaces, owners }) in &self.roots {
             let prefix = volume_prefix(root);
@@ -215,12 +223,15 @@ fn name_under(prefix: &[u8], key: &[u8]) -> Option<String> {
 }
 
 /// Reads the erasable volumes of all namespaces. Returns `None` if the user may not read them.
-fn read_volumes(survey: &Survey<'_>, prefix: &[u8]) -> Result<Option<VolumesAtRisk>, SourceError> {
+fn read_volumes(
+    survey: &EditSurvey<'_>,
+    prefix: &[u8],
+) -> Result<Option<VolumesAtRisk>, SourceError> {
     let mut found = VolumesAtRisk::default();
-    let is_readable = survey.scan(&Selector::prefix(prefix), Fetch::Values, &mut |pair| {
+    let is_readable = survey.scan(&KeySelector::prefix(prefix), Fetch::Values, &mut |pair| {
         match Inspection::of(survey.decoder, &pair.key, &pair.value) {
             Inspection::Object(object) => {
-                if let Storage::Erasable(binding) = object.storage {
+                if let ClaimRelation::Erasable(binding) = object.storage {
                     found.live.extend(name_under(prefix, &pair.key).map(|name| (name, binding)));
                 }
             }

@@ -7,17 +7,17 @@ use super::batches::batches;
 use crate::client::{Client, Error, Pipeline};
 use crate::keys::analysis::OnProgress;
 use crate::keys::key_file::seed::KeyFile;
-use crate::ops::edit::{Action, Change, EditError, Plan, Summary, Writer};
+use crate::ops::edit::{EditAction, EditError, EditPlan, EditSummary, EditWriter, KeyEdit};
 use crate::pb::errors;
 use crate::pb::etcdserverpb::LeaseGrantRequest;
 
-pub(crate) struct Applier<'a> {
+pub(crate) struct PlanApplier<'a> {
     /// The file whose leases are granted before their keys are written.
     pub(crate) leases: Option<&'a KeyFile>,
     pub(crate) progress: OnProgress<'a>,
 }
 
-impl Applier<'_> {
+impl PlanApplier<'_> {
     /// Writes the changes and adds the results to `summary`. After an error or a stop, it covers the
     /// changes whose result is known.
     ///
@@ -25,10 +25,10 @@ impl Applier<'_> {
     /// them.
     pub(crate) async fn apply(
         &self,
-        writer: &mut Writer<'_>,
-        plan: &Plan,
-        summary: &mut Summary,
-        mut rejected: Option<&mut Plan>,
+        writer: &mut EditWriter<'_>,
+        plan: &EditPlan,
+        summary: &mut EditSummary,
+        mut rejected: Option<&mut EditPlan>,
     ) -> Result<(), EditError> {
         summary.unchanged += plan.omitted;
         if plan.writes < plan.len() {
@@ -60,10 +60,10 @@ impl Applier<'_> {
                 batch.iter().map(|it| it.lease).filter(|id| *id != 0 && granted.insert(*id));
             let replies = grants.call_each(leases, |id| self.grant(writer.client, id)).await?;
             let mut failed = Vec::new();
-            let mut count = |change: Change| {
+            let mut count = |change: KeyEdit| {
                 let has_failed = matches!(
                     change.action(),
-                    Action::Modified | Action::Expired | Action::TooLarge
+                    EditAction::Modified | EditAction::Expired | EditAction::TooLarge
                 );
                 if has_failed && plan.prerequisites.contains(&change.key) {
                     unwritten.insert(change.key.clone());
@@ -100,11 +100,11 @@ impl Applier<'_> {
 
 /// Takes the changes before the first one whose prerequisite is among them. That change must wait for
 /// the prerequisite's result.
-fn take_independent(changes: &mut Vec<Change>) -> Vec<Change> {
+fn take_independent(changes: &mut Vec<KeyEdit>) -> Vec<KeyEdit> {
     let waits = |index: &usize| {
-        let Change { prerequisite: key, .. } = &changes[*index];
+        let KeyEdit { prerequisite: key, .. } = &changes[*index];
         // The writer drops a deletion whose prerequisite fails, so a move stays one transaction.
-        changes[*index].action() != Action::Delete
+        changes[*index].action() != EditAction::Delete
             && !key.is_empty()
             && changes[..*index].iter().any(|earlier| earlier.key == key)
     };
@@ -112,11 +112,11 @@ fn take_independent(changes: &mut Vec<Change>) -> Vec<Change> {
     changes.drain(..length).collect()
 }
 
-fn is_write(change: &io::Result<Change>) -> bool {
-    change.as_ref().is_ok_and(Change::writes)
+fn is_write(change: &io::Result<KeyEdit>) -> bool {
+    change.as_ref().is_ok_and(KeyEdit::writes)
 }
 
 /// Keeps the errors, and the writes that follow the rescues.
-fn is_batched(change: &io::Result<Change>) -> bool {
+fn is_batched(change: &io::Result<KeyEdit>) -> bool {
     change.as_ref().map_or(true, |change| change.writes() && !change.is_rescue)
 }

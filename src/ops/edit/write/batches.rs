@@ -8,8 +8,8 @@ use std::time::Duration;
 use std::{iter, mem};
 
 use super::writer::next_batch;
-use crate::keys::kubernetes::{Root, in_restore_order};
-use crate::ops::edit::{Action, Change};
+use crate::keys::kubernetes::{KubernetesRoot, in_restore_order};
+use crate::ops::edit::{EditAction, KeyEdit};
 
 /// How long to wait for Kubernetes' garbage collector to see the written objects. The delay is
 /// fixed, because the collector does not report its progress.
@@ -22,10 +22,10 @@ pub(super) struct Batches<S> {
 }
 
 /// Batches the changes from `read`. Every call of `read` must yield the same list.
-pub(super) fn batches<E, I: Iterator<Item = Result<Change, E>>>(
-    root: &Root,
+pub(super) fn batches<E, I: Iterator<Item = Result<KeyEdit, E>>>(
+    root: &KubernetesRoot,
     read: impl Fn() -> Result<I, E> + Copy,
-) -> Result<Batches<impl Iterator<Item = Result<Option<Change>, E>>>, E> {
+) -> Result<Batches<impl Iterator<Item = Result<Option<KeyEdit>, E>>>, E> {
     let read_early = move || Ok(read()?.filter(|change| !change.as_ref().is_ok_and(comes_last)));
     let early = in_restore_order(root, read_early, |change| [&change.key[..], &change.value[..]])?;
     // The second reading begins only after the first has ended, because they can share a file.
@@ -41,14 +41,14 @@ pub(super) fn batches<E, I: Iterator<Item = Result<Change, E>>>(
 }
 
 /// Kubernetes objects are deleted first, because a restored object can conflict with them.
-fn comes_last(change: &Change) -> bool {
-    change.action() == Action::Delete && !change.replaces_object
+fn comes_last(change: &KeyEdit) -> bool {
+    change.action() == EditAction::Delete && !change.replaces_object
 }
 
-impl<E, S: Iterator<Item = Result<Option<Change>, E>>> Batches<S> {
+impl<E, S: Iterator<Item = Result<Option<KeyEdit>, E>>> Batches<S> {
     /// Returns the next batch, or an empty one at the end. The caller must have written the
     /// previous batch, because a pause counts from this call.
-    pub(super) async fn next(&mut self) -> Result<Vec<Change>, E> {
+    pub(super) async fn next(&mut self) -> Result<Vec<KeyEdit>, E> {
         loop {
             if mem::take(&mut self.must_pause) {
                 tokio::time::sleep(PAUSE).await;
@@ -58,7 +58,7 @@ impl<E, S: Iterator<Item = Result<Option<Change>, E>>> Batches<S> {
                     self.must_pause = matches!(step, Ok(None));
                     step.transpose()
                 }),
-                Change::size,
+                KeyEdit::size,
             )?;
             if !batch.is_empty() || !self.must_pause {
                 return Ok(batch);

@@ -5,7 +5,7 @@ mod batches;
 mod revisions;
 mod writer;
 
-pub(crate) use apply::Applier;
-pub(crate) use revisions::Revisions;
+pub(crate) use apply::PlanApplier;
+pub(crate) use revisions::RevisionSet;
 pub(super) use writer::next_batch;
-pub(crate) use writer::{Writer, Written};
+pub(crate) use writer::{EditWriter, WrittenRevisions};

@@ -6,9 +6,9 @@ use std::str::FromStr;
 
 /// The ranges are sorted, and have gaps between them.
 #[derive(Debug, Clone, Default)]
-pub(crate) struct Revisions(Vec<RangeInclusive<i64>>);
+pub(crate) struct RevisionSet(Vec<RangeInclusive<i64>>);
 
-impl Revisions {
+impl RevisionSet {
     /// Adds a range that does not start before any earlier one.
     pub(crate) fn push(&mut self, range: RangeInclusive<i64>) {
         match self.0.last_mut() {
@@ -39,7 +39,7 @@ impl Revisions {
     }
 }
 
-impl FromIterator<RangeInclusive<i64>> for Revisions {
+impl FromIterator<RangeInclusive<i64>> for RevisionSet {
     fn from_iter<I: IntoIterator<Item = RangeInclusive<i64>>>(ranges: I) -> Self {
         let mut ranges = Vec::from_iter(ranges);
         ranges.sort_unstable_by_key(|range| *range.start());
@@ -49,7 +49,7 @@ impl FromIterator<RangeInclusive<i64>> for Revisions {
     }
 }
 
-impl FromStr for Revisions {
+impl FromStr for RevisionSet {
     type Err = &'static str;
 
     fn from_str(text: &str) -> Result<Self, Self::Err> {
@@ -66,7 +66,7 @@ fn parse_range(item: &str) -> Option<RangeInclusive<i64>> {
     (1..=end).contains(&start).then_some(start..=end)
 }
 
-impl fmt::Display for Revisions {
+impl fmt::Display for RevisionSet {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         for (index, range) in self.0.iter().enumerate() {
             write!(f, "{}{}", if index == 0 { "" } else { "," }, range.start())?;

@@ -11,7 +11,7 @@ use std::time::Duration;
 use bytes::Bytes;
 
 use crate::client::{Client, Code, Error, Outcome};
-use crate::ops::edit::{Action, Change, Revisions};
+use crate::ops::edit::{EditAction, KeyEdit, RevisionSet};
 use crate::pb::errors;
 use crate::pb::etcdserverpb::{
     DeleteRangeRequest, RangeRequest, TxnRequest, response_op::Response,
@@ -42,15 +42,15 @@ pub(in crate::ops::edit) fn next_batch<T, E>(
 
 /// The revisions of a series of transactions.
 #[derive(Debug, Default)]
-pub(crate) struct Written {
-    pub(crate) revisions: Revisions,
+pub(crate) struct WrittenRevisions {
+    pub(crate) revisions: RevisionSet,
     /// A reply was lost, so `revisions` also has what other clients wrote at that time.
     pub(crate) includes_others: bool,
     /// A failed or abandoned request may have been applied after this revision.
     pub(crate) in_doubt_after: Option<i64>,
 }
 
-impl Written {
+impl WrittenRevisions {
     pub(crate) fn add(&mut self, revision: i64) {
         self.revisions.push(revision..=revision);
     }
@@ -80,7 +80,7 @@ impl Written {
     }
 }
 
-pub(crate) struct Writer<'a> {
+pub(crate) struct EditWriter<'a> {
     pub(super) client: &'a Client,
     /// This limit and `max_bytes` shrink when the server rejects a transaction for exceeding them.
     max_operations: usize,
@@ -89,14 +89,14 @@ pub(crate) struct Writer<'a> {
     revision: i64,
     /// The number of retries since the last transaction that made progress.
     retries: u32,
-    /// The revision of the oldest put that [`Writer::untouched`] last found already applied.
+    /// The revision of the oldest put that [`EditWriter::untouched`] last found already applied.
     found_put: Option<i64>,
     on_split: &'a dyn Fn(),
     must_stop: Option<&'a Cell<bool>>,
-    pub(crate) written: Written,
+    pub(crate) written: WrittenRevisions,
 }
 
-impl<'a> Writer<'a> {
+impl<'a> EditWriter<'a> {
     pub(crate) fn new(client: &'a Client) -> Self {
         Self {
             client,
@@ -107,7 +107,7 @@ impl<'a> Writer<'a> {
             found_put: None,
             on_split: &|| {},
             must_stop: None,
-            written: Written::default(),
+            written: WrittenRevisions::default(),
         }
     }
 
@@ -120,7 +120,7 @@ impl<'a> Writer<'a> {
         (self.on_split)();
     }
 
-    /// Makes [`Writer::write`] return before its next transaction once `must_stop` is set.
+    /// Makes [`EditWriter::write`] return before its next transaction once `must_stop` is set.
     pub(crate) fn until(self, must_stop: &'a Cell<bool>) -> Self {
         Self { must_stop: Some(must_stop), ..self }
     }
@@ -136,14 +136,14 @@ impl<'a> Writer<'a> {
 
     /// Applies `changes`, whose keys must be distinct. Passes each to `done` with its final action.
     ///
-    /// After an error or a stop, [`Written::in_doubt_after`] says whether a change that `done` has
-    /// not received may be applied.
+    /// After an error or a stop, [`WrittenRevisions::in_doubt_after`] says whether a change that
+    /// `done` has not received may be applied.
     pub(crate) async fn write(
         &mut self,
-        changes: Vec<Change>,
-        done: &mut dyn FnMut(Change),
+        changes: Vec<KeyEdit>,
+        done: &mut dyn FnMut(KeyEdit),
     ) -> Result<(), Error> {
-        let (mut queue, skipped): (VecDeque<_>, _) = changes.into_iter().partition(Change::writes);
+        let (mut queue, skipped): (VecDeque<_>, _) = changes.into_iter().partition(KeyEdit::writes);
         skipped.into_iter().for_each(&mut *done);
         if self.revision == 0
             && let Some(first) = queue.front()
@@ -155,8 +155,8 @@ impl<'a> Writer<'a> {
             self.revision = self.client.range(range).await?.header.unwrap_or_default().revision;
         }
         let unwritten = RefCell::new(HashSet::new());
-        let done = &mut |change: Change| {
-            if !change.writes() && change.action() != Action::Keep {
+        let done = &mut |change: KeyEdit| {
+            if !change.writes() && change.action() != EditAction::Keep {
                 unwritten.borrow_mut().insert(change.key.clone());
             }
             done(change);
@@ -194,12 +194,12 @@ impl<'a> Writer<'a> {
                     self.max_operations = operations / 2;
                 }
                 Err(error) if error.is_request_too_large() => match length {
-                    1 => done(skip(part.remove(0), Action::TooLarge)),
-                    _ => self.max_bytes = part.iter().map(Change::size).sum::<usize>() / 2,
+                    1 => done(skip(part.remove(0), EditAction::TooLarge)),
+                    _ => self.max_bytes = part.iter().map(KeyEdit::size).sum::<usize>() / 2,
                 },
                 // The error does not name the lease, so halve the batch until one change fails.
                 Err(error) if error.is(errors::LEASE_NOT_FOUND) => match length {
-                    1 => done(skip(part.remove(0), Action::Expired)),
+                    1 => done(skip(part.remove(0), EditAction::Expired)),
                     _ => max_changes = length / 2,
                 },
                 Err(error) if error.is(errors::NO_SPACE) && part.iter().all(is_deletion) => {
@@ -230,7 +230,7 @@ impl<'a> Writer<'a> {
                 self.retries = 0;
             }
             part.into_iter().rev().for_each(|change| queue.push_front(change));
-            let is_orphan = |change: &Change| unwritten.borrow().contains(&change.prerequisite);
+            let is_orphan = |change: &KeyEdit| unwritten.borrow().contains(&change.prerequisite);
             while let Some(orphan) =
                 queue.iter().position(is_orphan).and_then(|at| queue.remove(at))
             {
@@ -241,11 +241,11 @@ impl<'a> Writer<'a> {
         Ok(())
     }
 
-    /// Like [`Writer::write`], but a stop takes effect only after the last of `changes`.
+    /// Like [`EditWriter::write`], but a stop takes effect only after the last of `changes`.
     pub(super) async fn write_despite_stop(
         &mut self,
-        changes: Vec<Change>,
-        done: &mut dyn FnMut(Change),
+        changes: Vec<KeyEdit>,
+        done: &mut dyn FnMut(KeyEdit),
     ) -> Result<(), Error> {
         let must_stop = self.must_stop.take();
         let result = self.write(changes, done).await;
@@ -257,13 +257,13 @@ impl<'a> Writer<'a> {
     /// its error.
     async fn check_applied(
         &mut self,
-        changes: Vec<Change>,
+        changes: Vec<KeyEdit>,
         before: i64,
-        done: &mut dyn FnMut(Change),
+        done: &mut dyn FnMut(KeyEdit),
     ) -> Result<(), Error> {
         let mut touched = Vec::new();
         let untouched = self.untouched(changes, &mut |change| touched.push(change)).await?;
-        if untouched.is_empty() && touched.iter().any(Change::writes) {
+        if untouched.is_empty() && touched.iter().any(KeyEdit::writes) {
             self.record_unconfirmed(before, touched.iter().any(deletes_a_key));
             touched.into_iter().for_each(done);
         }
@@ -283,7 +283,7 @@ impl<'a> Writer<'a> {
     /// Writes a change with a plain put, which cannot check for a concurrent write.
     pub(in crate::ops::edit) async fn put_unchecked(
         &mut self,
-        change: &Change,
+        change: &KeyEdit,
     ) -> Result<(), Error> {
         let reply = self.written.send(self.revision, self.client.put(change.to_put())).await?;
         self.revision = reply.header.unwrap_or_default().revision;
@@ -294,14 +294,14 @@ impl<'a> Writer<'a> {
     /// Deletes a key without a transaction, which old releases reject if the database is full.
     ///
     /// A full cluster accepts no put, so the key cannot change between the read and the deletion.
-    async fn delete_alone(&mut self, change: Change) -> Result<Change, Error> {
+    async fn delete_alone(&mut self, change: KeyEdit) -> Result<KeyEdit, Error> {
         let read = RangeRequest { keys_only: true, ..RangeRequest::new(&change.key) };
         let mut state = self.client.range(read).await?;
         self.revision = state.header.unwrap_or_default().revision;
         match state.kvs.pop() {
             None => return Ok(not_written(change)),
             Some(pair) if pair.mod_revision != change.revision => {
-                return Ok(skip(change, Action::Modified));
+                return Ok(skip(change, EditAction::Modified));
             }
             Some(_) => {}
         }
@@ -316,10 +316,10 @@ impl<'a> Writer<'a> {
     }
 
     /// Returns how many changes fit in the next transaction, which is at least one.
-    fn fitting(&self, queue: &VecDeque<Change>) -> usize {
+    fn fitting(&self, queue: &VecDeque<KeyEdit>) -> usize {
         let mut operations = 0;
         let mut bytes = 0;
-        let fits = |change: &&Change| {
+        let fits = |change: &&KeyEdit| {
             operations += change.guards().count();
             bytes += change.size();
             operations <= self.max_operations && bytes <= self.max_bytes
@@ -330,10 +330,10 @@ impl<'a> Writer<'a> {
     /// Returns the changes whose conditions still hold, and passes the others to `done`.
     async fn untouched(
         &mut self,
-        changes: Vec<Change>,
-        done: &mut dyn FnMut(Change),
-    ) -> Result<Vec<Change>, Error> {
-        let keys = changes.iter().flat_map(Change::guards).map(|(key, _)| key.clone());
+        changes: Vec<KeyEdit>,
+        done: &mut dyn FnMut(KeyEdit),
+    ) -> Result<Vec<KeyEdit>, Error> {
+        let keys = changes.iter().flat_map(KeyEdit::guards).map(|(key, _)| key.clone());
         let mut pairs = self.read(keys.collect()).await?.into_iter();
         let mut untouched = Vec::new();
         self.found_put = None;
@@ -343,19 +343,19 @@ impl<'a> Writer<'a> {
             if found.eq(change.guards().map(|(_, revision)| revision)) {
                 untouched.push(change);
             } else if change.is_done(&current) {
-                if matches!(change.action(), Action::Create | Action::Overwrite) {
+                if matches!(change.action(), EditAction::Create | EditAction::Overwrite) {
                     let put = current[0].as_ref().map(|pair| pair.mod_revision);
                     self.found_put = self.found_put.into_iter().chain(put).min();
                 }
                 done(change);
             } else {
-                done(skip(change, Action::Modified));
+                done(skip(change, EditAction::Modified));
             }
         }
         Ok(untouched)
     }
 
-    /// Like [`Writer::untouched`], after a transaction whose outcome is unknown.
+    /// Like [`EditWriter::untouched`], after a transaction whose outcome is unknown.
     ///
     /// If every remaining change creates a key, finding the keys absent does not prove that the
     /// transaction failed. Another client may have deleted them since, and a retry would undo that
@@ -364,16 +364,16 @@ impl<'a> Writer<'a> {
     /// applied, and ends the search.
     async fn unapplied(
         &mut self,
-        changes: Vec<Change>,
-        done: &mut dyn FnMut(Change),
-    ) -> Result<Vec<Change>, Error> {
+        changes: Vec<KeyEdit>,
+        done: &mut dyn FnMut(KeyEdit),
+    ) -> Result<Vec<KeyEdit>, Error> {
         let before = self.revision;
         let mut changes = self.untouched(changes, done).await?;
         while let Some(first) = changes.first()
-            && changes.iter().flat_map(Change::guards).all(|(_, revision)| revision == 0)
+            && changes.iter().flat_map(KeyEdit::guards).all(|(_, revision)| revision == 0)
             && self.may_have_existed(&first.key, before).await?
         {
-            done(skip(changes.remove(0), Action::Modified));
+            done(skip(changes.remove(0), EditAction::Modified));
         }
         Ok(changes)
     }
@@ -449,19 +449,23 @@ impl<'a> Writer<'a> {
     }
 }
 
-fn deletes_a_key(change: &Change) -> bool {
+fn deletes_a_key(change: &KeyEdit) -> bool {
     is_deletion(change) || change.source.is_some()
 }
 
-fn is_deletion(change: &Change) -> bool {
-    change.action() == Action::Delete
+fn is_deletion(change: &KeyEdit) -> bool {
+    change.action() == EditAction::Delete
 }
 
 /// Marks a change as `Keep`, because another client has already made the same change.
-fn not_written(change: Change) -> Change {
-    if change.writes() { Change { source: None, ..skip(change, Action::Keep) } } else { change }
+fn not_written(change: KeyEdit) -> KeyEdit {
+    if change.writes() {
+        KeyEdit { source: None, ..skip(change, EditAction::Keep) }
+    } else {
+        change
+    }
 }
 
-fn skip(change: Change, reason: Action) -> Change {
-    Change { action: reason.into(), ..change }
+fn skip(change: KeyEdit, reason: EditAction) -> KeyEdit {
+    KeyEdit { action: reason.into(), ..change }
 }

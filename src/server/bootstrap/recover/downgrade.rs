@@ -8,7 +8,7 @@ use crate::base::disk;
 use crate::format::wal::{Summary, Wal};
 use crate::pb::write::Release;
 use crate::server::cluster::version::version_of;
-use crate::server::write::apply::Applier;
+use crate::server::write::apply::EntryApplier;
 use crate::server::write::entry;
 use crate::server::write::propose::ClusterChange;
 
@@ -18,7 +18,7 @@ pub(super) fn lacks_snapshot(
     wal: &Wal,
     summary: &Summary,
     snapshot: u64,
-    applier: &Applier,
+    applier: &EntryApplier,
 ) -> Result<bool, disk::Error> {
     let cluster = applier.cluster();
     let applied = applier.writer.applied().0;

@@ -7,31 +7,31 @@ use crate::base::release::Minors;
 use crate::format::schema::{StorageVersion, Version};
 use crate::format::wal::{Cursor, Entry, RecordKind, SnapshotRecord, Wal};
 use crate::pb::write::Release;
-use crate::server::bootstrap::refused::Refused;
-use crate::server::options::Options;
+use crate::server::bootstrap::refused::DirectoryRefused;
+use crate::server::options::ServerOptions;
 use crate::server::paths::Paths;
 use crate::server::write::entry;
 
 /// Detects the release from the storage version. If there is none, uses the cluster version, and
 /// then the format of the WAL's snapshot records.
 pub(super) fn detect_release(
-    options: &Options,
+    options: &ServerOptions,
     paths: &Paths,
     db: &Path,
     database: &Database,
     wal: &Wal,
     snapshots: &[SnapshotRecord],
     versions: Minors,
-) -> Result<Release, Refused> {
+) -> Result<Release, DirectoryRefused> {
     let release_of = |minor| (minor <= versions.newest).then(|| Release::read_by(minor));
     let cluster_version = database.cluster.version.clone();
     if let Some(found) = cluster_version.clone().filter(|found| minor(found) > versions.newest) {
-        return Err(Refused::NewerCluster { place: db.to_owned(), found });
+        return Err(DirectoryRefused::NewerCluster { place: db.to_owned(), found });
     }
     let stored = database.meta.version();
     if let StorageVersion::Stored(version) = stored {
         return release_of(minor(&version))
-            .ok_or_else(|| Refused::Newer { db: db.to_owned(), version });
+            .ok_or_else(|| DirectoryRefused::Newer { db: db.to_owned(), version });
     }
     // Look for a cluster version in the WAL, because the database alone is ambiguous. A 3.6 or 3.7
     // database looks like 3.5 until shortly after the cluster version is raised. A database without
@@ -60,9 +60,8 @@ pub(super) fn detect_release(
     let cluster_version = cluster_version.or(logged_version);
     let first = snapshots.iter().find(|snapshot| snapshot.index > 0);
     Ok(match (cluster_version, first) {
-        (Some(version), _) => release_of(minor(&version)).ok_or_else(|| Refused::NewerCluster {
-            place: paths.wal.clone(),
-            found: version.clone(),
+        (Some(version), _) => release_of(minor(&version)).ok_or_else(|| {
+            DirectoryRefused::NewerCluster { place: paths.wal.clone(), found: version.clone() }
         })?,
         (None, Some(record)) if record.conf_state.is_none() => Release::V3_4,
         (None, Some(_)) => Release::V3_5,

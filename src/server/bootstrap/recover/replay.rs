@@ -1,19 +1,19 @@
 //! Applies a WAL entry at startup, with the permission rules of the server that logged it.
 
-use crate::format::wal::{Entry, Payload};
-use crate::server::write::apply::Applier;
+use crate::format::wal::{Entry, EntryPayload};
+use crate::server::write::apply::EntryApplier;
 use crate::server::write::entry;
 use crate::store::{self, WalAdmission};
 
 /// Applies one entry. A request that was originally rejected is rejected again and has no effect.
 pub(super) fn replay_entry(
-    applier: &mut Applier,
+    applier: &mut EntryApplier,
     admission: &mut WalAdmission,
     entry: &Entry<'_>,
 ) -> Result<(), store::Error> {
     let mut skip_check = false;
-    let decoded = match Payload::decode(entry) {
-        Ok(Payload::V3(request)) => {
+    let decoded = match EntryPayload::decode(entry) {
+        Ok(EntryPayload::V3(request)) => {
             let ruling = admission.admit(
                 entry.index,
                 &request,

@@ -4,9 +4,9 @@
 
 use std::path::Path;
 
-use crate::format::wal::{ConfChangeType, Entry, Opened};
-use crate::server::bootstrap::refused::Refused;
-use crate::server::options::Options;
+use crate::format::wal::{ConfChangeType, Entry, OpenedWal};
+use crate::server::bootstrap::refused::DirectoryRefused;
+use crate::server::options::ServerOptions;
 use crate::server::write::entry;
 use crate::store::UncommittedWrites;
 
@@ -18,7 +18,7 @@ pub(super) struct UncommittedEnd {
 }
 
 impl UncommittedEnd {
-    pub(super) fn new(options: &Options, own_id: u64) -> Self {
+    pub(super) fn new(options: &ServerOptions, own_id: u64) -> Self {
         let is_kept = options.force_new_cluster && options.keeps_uncommitted;
         Self { own_id, is_kept, first: None }
     }
@@ -42,14 +42,18 @@ impl UncommittedEnd {
     }
 
     /// Refuses a range delete, which would erase live keys if the cluster has discarded it.
-    pub(super) fn check(&self, opened: &Opened, directory: &Path) -> Result<(), Refused> {
+    pub(super) fn check(
+        &self,
+        opened: &OpenedWal,
+        directory: &Path,
+    ) -> Result<(), DirectoryRefused> {
         let Some(first) = self.first else { return Ok(()) };
         let wal = directory.to_owned();
         let last = opened.summary.last_index.unwrap_or(first);
         match UncommittedWrites::find(&opened.wal, &opened.summary, first - 1) {
             Ok(None) => Ok(()),
             Ok(Some(UncommittedWrites { range_delete: Some(index), .. })) => {
-                Err(Refused::UncommittedDelete { wal, index })
+                Err(DirectoryRefused::UncommittedDelete { wal, index })
             }
             Ok(Some(_)) => {
                 tracing::warn!(
@@ -58,7 +62,7 @@ impl UncommittedEnd {
                 );
                 Ok(())
             }
-            Err(_) => Err(Refused::Changed { wal, last, found: first - 1 }),
+            Err(_) => Err(DirectoryRefused::Changed { wal, last, found: first - 1 }),
         }
     }
 }

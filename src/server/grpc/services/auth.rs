@@ -11,7 +11,7 @@ use crate::pb::authpb::{Permission, permission};
 use crate::pb::etcdserverpb::{self as pb, ResponseHeader};
 use crate::server::auth::random_secret;
 use crate::server::error::{Refused, texts};
-use crate::server::grpc::{Call, Table};
+use crate::server::grpc::{MethodTable, ServerCall};
 use crate::server::net::context::Local;
 use crate::server::write::validate;
 use crate::store::auth::{AuthChange, ROOT};
@@ -19,14 +19,14 @@ use crate::store::auth::{AuthChange, ROOT};
 /// Builds a handler that writes its request to the WAL unchanged.
 macro_rules! logged {
     ($change:ident, $response:ident) => {
-        |local: Rc<Local>, call: Call, request| async move {
+        |local: Rc<Local>, call: ServerCall, request| async move {
             let header = change(&local, &call, AuthChange::$change(request)).await?;
             Ok(pb::$response { header })
         }
     };
 }
 
-pub(crate) fn methods(table: Table<Local>) -> Table<Local> {
+pub(crate) fn methods(table: MethodTable<Local>) -> MethodTable<Local> {
     table
         .unary("/etcdserverpb.Auth/AuthEnable", logged!(Enable, AuthEnableResponse))
         .unary("/etcdserverpb.Auth/AuthDisable", logged!(Disable, AuthDisableResponse))
@@ -62,7 +62,7 @@ pub(crate) fn methods(table: Table<Local>) -> Table<Local> {
 /// Applies a change and returns the header of its response.
 async fn change(
     local: &Local,
-    call: &Call,
+    call: &ServerCall,
     change: AuthChange,
 ) -> Result<Option<ResponseHeader>, Refused> {
     if matches!(change, AuthChange::Enable(_)) {
@@ -81,7 +81,7 @@ async fn query_header(local: &Local) -> Result<Option<ResponseHeader>, Refused> 
 
 async fn status(
     local: Rc<Local>,
-    _: Call,
+    _: ServerCall,
     _: pb::AuthStatusRequest,
 ) -> Result<pb::AuthStatusResponse, Refused> {
     let header = query_header(&local).await?;
@@ -91,7 +91,7 @@ async fn status(
 
 async fn authenticate(
     local: Rc<Local>,
-    call: Call,
+    call: ServerCall,
     request: pb::AuthenticateRequest,
 ) -> Result<pb::AuthenticateResponse, Refused> {
     let node = &local.node;
@@ -112,7 +112,7 @@ async fn authenticate(
 
 async fn add_user(
     local: Rc<Local>,
-    call: Call,
+    call: ServerCall,
     mut request: pb::AuthUserAddRequest,
 ) -> Result<pb::AuthUserAddResponse, Refused> {
     let no_password = request.options.is_some_and(|options| options.no_password);
@@ -128,7 +128,7 @@ async fn add_user(
 
 async fn change_password(
     local: Rc<Local>,
-    call: Call,
+    call: ServerCall,
     mut request: pb::AuthUserChangePasswordRequest,
 ) -> Result<pb::AuthUserChangePasswordResponse, Refused> {
     if !request.password.is_empty() {
@@ -152,7 +152,7 @@ async fn change_password(
 
 async fn get_user(
     local: Rc<Local>,
-    call: Call,
+    call: ServerCall,
     request: pb::AuthUserGetRequest,
 ) -> Result<pb::AuthUserGetResponse, Refused> {
     let header = query_header(&local).await?;
@@ -166,7 +166,7 @@ async fn get_user(
 
 async fn get_role(
     local: Rc<Local>,
-    call: Call,
+    call: ServerCall,
     request: pb::AuthRoleGetRequest,
 ) -> Result<pb::AuthRoleGetResponse, Refused> {
     let header = query_header(&local).await?;
@@ -188,7 +188,7 @@ async fn get_role(
 
 async fn list_users(
     local: Rc<Local>,
-    _: Call,
+    _: ServerCall,
     _: pb::AuthUserListRequest,
 ) -> Result<pb::AuthUserListResponse, Refused> {
     let header = query_header(&local).await?;
@@ -197,7 +197,7 @@ async fn list_users(
 
 async fn list_roles(
     local: Rc<Local>,
-    _: Call,
+    _: ServerCall,
     _: pb::AuthRoleListRequest,
 ) -> Result<pb::AuthRoleListResponse, Refused> {
     let header = query_header(&local).await?;

@@ -11,12 +11,12 @@ use crate::pb::etcdserverpb::{
     MemberPromoteRequest, MemberPromoteResponse, MemberRemoveRequest, MemberRemoveResponse,
     MemberUpdateRequest, MemberUpdateResponse,
 };
-use crate::server::cluster::members::{self, MemberChange};
+use crate::server::cluster::members::{self, MemberRequest};
 use crate::server::error::Refused;
-use crate::server::grpc::{Call, Table};
+use crate::server::grpc::{MethodTable, ServerCall};
 use crate::server::net::context::Local;
 
-pub(crate) fn methods(table: Table<Local>) -> Table<Local> {
+pub(crate) fn methods(table: MethodTable<Local>) -> MethodTable<Local> {
     table
         .unary("/etcdserverpb.Cluster/MemberList", list)
         .unary("/etcdserverpb.Cluster/MemberAdd", add)
@@ -27,7 +27,7 @@ pub(crate) fn methods(table: Table<Local>) -> Table<Local> {
 
 async fn list(
     local: Rc<Local>,
-    _: Call,
+    _: ServerCall,
     request: MemberListRequest,
 ) -> Result<MemberListResponse, Refused> {
     if request.linearizable {
@@ -39,14 +39,16 @@ async fn list(
 
 async fn add(
     local: Rc<Local>,
-    call: Call,
+    call: ServerCall,
     request: MemberAddRequest,
 ) -> Result<MemberAddResponse, Refused> {
     let now = unix_time().as_secs();
     let change =
-        MemberChange::Add { peer_urls: request.peer_ur_ls, learner: request.is_learner, now };
+        MemberRequest::Add { peer_urls: request.peer_ur_ls, learner: request.is_learner, now };
     // etcd reports invalid URLs before it looks at the caller.
-    if let Err(invalid @ members::Refused::BadUrls) = local.node.validate_member_change(&change) {
+    if let Err(invalid @ members::MembershipRefused::BadUrls) =
+        local.node.validate_member_change(&change)
+    {
         return Err(invalid.into());
     }
     local.node.caller(&call)?.check_admin()?;
@@ -58,29 +60,29 @@ async fn add(
 
 async fn remove(
     local: Rc<Local>,
-    _: Call,
+    _: ServerCall,
     request: MemberRemoveRequest,
 ) -> Result<MemberRemoveResponse, Refused> {
-    let (_, members) = local.node.change_members(MemberChange::Remove(request.id)).await?;
+    let (_, members) = local.node.change_members(MemberRequest::Remove(request.id)).await?;
     Ok(MemberRemoveResponse { header: Some(local.node.header(0)), members: messages(members) })
 }
 
 async fn update(
     local: Rc<Local>,
-    _: Call,
+    _: ServerCall,
     request: MemberUpdateRequest,
 ) -> Result<MemberUpdateResponse, Refused> {
-    let change = MemberChange::Update { id: request.id, peer_urls: request.peer_ur_ls };
+    let change = MemberRequest::Update { id: request.id, peer_urls: request.peer_ur_ls };
     let (_, members) = local.node.change_members(change).await?;
     Ok(MemberUpdateResponse { header: Some(local.node.header(0)), members: messages(members) })
 }
 
 async fn promote(
     local: Rc<Local>,
-    _: Call,
+    _: ServerCall,
     request: MemberPromoteRequest,
 ) -> Result<MemberPromoteResponse, Refused> {
-    let (_, members) = local.node.change_members(MemberChange::Promote(request.id)).await?;
+    let (_, members) = local.node.change_members(MemberRequest::Promote(request.id)).await?;
     Ok(MemberPromoteResponse { header: Some(local.node.header(0)), members: messages(members) })
 }
 

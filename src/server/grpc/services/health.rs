@@ -6,7 +6,7 @@ use std::collections::HashMap;
 use std::rc::Rc;
 
 use crate::server::error::{Refused, texts};
-use crate::server::grpc::{Call, Outgoing, Table};
+use crate::server::grpc::{MethodTable, Outgoing, ServerCall};
 use crate::server::net::context::Local;
 
 /// Values of the `ServingStatus` enum.
@@ -34,21 +34,25 @@ struct ListResponse {
     statuses: HashMap<String, CheckResponse>,
 }
 
-pub(crate) fn methods(table: Table<Local>) -> Table<Local> {
+pub(crate) fn methods(table: MethodTable<Local>) -> MethodTable<Local> {
     table
         .unary("/grpc.health.v1.Health/Check", check)
         .unary("/grpc.health.v1.Health/List", list)
         .server_stream("/grpc.health.v1.Health/Watch", watch)
 }
 
-async fn check(_: Rc<Local>, _: Call, request: CheckRequest) -> Result<CheckResponse, Refused> {
+async fn check(
+    _: Rc<Local>,
+    _: ServerCall,
+    request: CheckRequest,
+) -> Result<CheckResponse, Refused> {
     match request.service.as_str() {
         "" => Ok(CheckResponse { status: SERVING }),
         _ => Err(texts::UNKNOWN_SERVICE),
     }
 }
 
-async fn list(_: Rc<Local>, _: Call, _: ListRequest) -> Result<ListResponse, Refused> {
+async fn list(_: Rc<Local>, _: ServerCall, _: ListRequest) -> Result<ListResponse, Refused> {
     let statuses = HashMap::from([(String::new(), CheckResponse { status: SERVING })]);
     Ok(ListResponse { statuses })
 }
@@ -56,7 +60,7 @@ async fn list(_: Rc<Local>, _: Call, _: ListRequest) -> Result<ListResponse, Ref
 /// Sends the status once. It never changes, so the stream then stays idle until shutdown.
 async fn watch(
     _: Rc<Local>,
-    _: Call,
+    _: ServerCall,
     request: CheckRequest,
     out: Outgoing<CheckResponse>,
 ) -> Result<(), Refused> {

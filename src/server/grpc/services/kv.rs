@@ -12,18 +12,18 @@ use crate::pb::etcdserverpb::{
     PutResponse, RangeRequest, TxnRequest, TxnResponse,
 };
 use crate::pb::nested::Deep;
-use crate::server::auth::Caller;
+use crate::server::auth::IdentifiedCaller;
 use crate::server::error::{Refused, texts};
-use crate::server::grpc::{Call, Encoded, Outgoing, ReplyFrame, Table};
+use crate::server::grpc::{Encoded, MethodTable, Outgoing, ReplyFrame, ServerCall};
 use crate::server::net::context::Local;
-use crate::server::node::{Enqueued, Node};
+use crate::server::node::{Enqueued, ServerNode};
 use crate::server::read;
 use crate::server::state::RunState;
-use crate::server::write::propose::{Outcome, put_cost, txn_cost};
+use crate::server::write::propose::{ApplyOutcome, put_cost, txn_cost};
 use crate::server::write::validate::{self, Validated};
-use crate::store::{Applied, Error, Op, View};
+use crate::store::{Applied, Error, RequestOperation, StoreView};
 
-pub(crate) fn methods(table: Table<Local>) -> Table<Local> {
+pub(crate) fn methods(table: MethodTable<Local>) -> MethodTable<Local> {
     table
         .unary("/etcdserverpb.KV/Range", range)
         .unary("/etcdserverpb.KV/Put", put)
@@ -35,14 +35,14 @@ pub(crate) fn methods(table: Table<Local>) -> Table<Local> {
 
 pub(crate) async fn range(
     local: Rc<Local>,
-    call: Call,
+    call: ServerCall,
     request: RangeRequest,
 ) -> Result<ReplyFrame, Refused> {
     validate::range(&request)?;
     if !request.serializable {
         local.node.linearizable().await?;
     }
-    let may_read = |caller: &Caller| caller.check_read(&request.key, &request.range_end);
+    let may_read = |caller: &IdentifiedCaller| caller.check_read(&request.key, &request.range_end);
     let view = local.node.view_for(&call, may_read)?;
     let began = Instant::now();
     let answer = answer(&local, view, request).await;
@@ -56,7 +56,7 @@ pub(crate) async fn range(
 
 async fn answer(
     local: &Local,
-    view: Arc<View>,
+    view: Arc<StoreView>,
     request: RangeRequest,
 ) -> Result<ReplyFrame, Error> {
     let header = local.node.header(view.revision());
@@ -70,7 +70,7 @@ async fn answer(
 
 async fn range_stream(
     local: Rc<Local>,
-    call: Call,
+    call: ServerCall,
     request: RangeRequest,
     out: Outgoing<Encoded>,
 ) -> Result<(), Refused> {
@@ -79,7 +79,7 @@ async fn range_stream(
         local.node.linearizable().await?;
     }
     let (key, range_end) = (request.key.clone(), request.range_end.clone());
-    let may_read = |caller: &Caller| caller.check_read(&key, &range_end);
+    let may_read = |caller: &IdentifiedCaller| caller.check_read(&key, &range_end);
     let generation = local.node.auth().generation();
     let view = local.node.view_for(&call, may_read)?;
     let header = local.node.header(view.revision());
@@ -112,13 +112,13 @@ async fn range_stream(
 /// Queues the put before returning, so that the waiting future holds neither request nor headers.
 fn put(
     local: Rc<Local>,
-    call: Call,
+    call: ServerCall,
     request: PutRequest,
 ) -> impl Future<Output = Result<PutResponse, Refused>> {
     let enqueued = enqueue_put(&local.node, &call, request);
     async move {
         match local.node.outcome(enqueued?).await? {
-            Outcome { revision, applied: Applied::Put(mut reply) } => {
+            ApplyOutcome { revision, applied: Applied::Put(mut reply) } => {
                 reply.header = Some(local.node.header(revision));
                 Ok(reply)
             }
@@ -127,19 +127,23 @@ fn put(
     }
 }
 
-fn enqueue_put(node: &Node, call: &Call, request: PutRequest) -> Result<Enqueued, Refused> {
+fn enqueue_put(
+    node: &ServerNode,
+    call: &ServerCall,
+    request: PutRequest,
+) -> Result<Enqueued, Refused> {
     node.check_quota(put_cost(&request))?;
     node.enqueue_for(call, validate::put(request)?)
 }
 
 pub(crate) async fn delete_range(
     local: Rc<Local>,
-    call: Call,
+    call: ServerCall,
     request: DeleteRangeRequest,
 ) -> Result<DeleteRangeResponse, Refused> {
     let request = validate::delete_range(request)?;
     match local.node.write_for(&call, request).await? {
-        Outcome { revision, applied: Applied::DeleteRange(mut reply) } => {
+        ApplyOutcome { revision, applied: Applied::DeleteRange(mut reply) } => {
             reply.header = Some(local.node.header(revision));
             Ok(reply)
         }
@@ -149,7 +153,7 @@ pub(crate) async fn delete_range(
 
 pub(crate) async fn txn(
     local: Rc<Local>,
-    call: Call,
+    call: ServerCall,
     Deep(request): Deep<TxnRequest>,
 ) -> Result<TxnResponse, Refused> {
     let request = check_txn(&local, request)?;
@@ -157,13 +161,15 @@ pub(crate) async fn txn(
         if !validate::serializable(&request) {
             local.node.linearizable().await?;
         }
-        let view = local.node.view_for(&call, |caller| caller.check_op(Op::Txn(&request)))?;
+        let view = local
+            .node
+            .view_for(&call, |caller| caller.check_op(RequestOperation::Txn(&request)))?;
         let mut reply = read::txn(&view, &request).await?;
         reply.header = Some(local.node.header(view.revision()));
         return Ok(reply);
     }
     match local.node.write_for(&call, request.into_write()).await? {
-        Outcome { revision, applied: Applied::Txn(mut reply) } => {
+        ApplyOutcome { revision, applied: Applied::Txn(mut reply) } => {
             reply.header = Some(local.node.header(revision));
             Ok(reply)
         }
@@ -182,7 +188,7 @@ const POLL_INTERVAL: Duration = Duration::from_millis(2);
 
 async fn compact(
     local: Rc<Local>,
-    call: Call,
+    call: ServerCall,
     request: CompactionRequest,
 ) -> Result<CompactionResponse, Refused> {
     let physical = request.physical;
@@ -204,7 +210,7 @@ async fn compact(
 }
 
 /// Builds the error for a response whose type does not match its request, which is a server bug.
-pub(crate) fn unexpected(outcome: &Outcome) -> Refused {
+pub(crate) fn unexpected(outcome: &ApplyOutcome) -> Refused {
     Refused::unknown(format!(
         "etcdserver: internal error: unexpected response type: {:?}",
         outcome.applied

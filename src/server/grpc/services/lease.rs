@@ -15,18 +15,18 @@ use crate::pb::etcdserverpb::{
     LeaseTimeToLiveResponse,
 };
 use crate::server::error::{Refused, texts};
-use crate::server::grpc::{Call, Incoming, Outgoing, Table};
+use crate::server::grpc::{Incoming, MethodTable, Outgoing, ServerCall};
 use crate::server::lessor::Renewal;
 use crate::server::net::context::Local;
 use crate::server::node::REQUEST_TIMEOUT;
 use crate::server::write::propose::WriteRequest;
 use crate::server::write::validate;
-use crate::store::auth::Access;
+use crate::store::auth::KeyAccess;
 
 /// The most keepalives of one stream that can wait for their replies.
 const MAX_PENDING_KEEPALIVES: usize = 4096;
 
-pub(crate) fn methods(table: Table<Local>) -> Table<Local> {
+pub(crate) fn methods(table: MethodTable<Local>) -> MethodTable<Local> {
     table
         .unary("/etcdserverpb.Lease/LeaseGrant", grant)
         .unary("/etcdserverpb.Lease/LeaseRevoke", revoke)
@@ -37,7 +37,7 @@ pub(crate) fn methods(table: Table<Local>) -> Table<Local> {
 
 pub(crate) async fn grant(
     local: Rc<Local>,
-    call: Call,
+    call: ServerCall,
     mut request: LeaseGrantRequest,
 ) -> Result<LeaseGrantResponse, Refused> {
     // Check the caller here too, because the lock and election services call this handler directly
@@ -59,7 +59,7 @@ pub(crate) async fn grant(
 
 async fn revoke(
     local: Rc<Local>,
-    call: Call,
+    call: ServerCall,
     request: LeaseRevokeRequest,
 ) -> Result<LeaseRevokeResponse, Refused> {
     let outcome = local.node.write_for(&call, validate::lease_revoke(request)).await?;
@@ -68,7 +68,7 @@ async fn revoke(
 
 async fn time_to_live(
     local: Rc<Local>,
-    call: Call,
+    call: ServerCall,
     request: LeaseTimeToLiveRequest,
 ) -> Result<LeaseTimeToLiveResponse, Refused> {
     let LeaseTimeToLiveRequest { id, keys: with_keys } = request;
@@ -96,11 +96,11 @@ async fn time_to_live(
 }
 
 /// Returns the keys attached to a lease, in order, if the caller may read all of them.
-async fn keys(local: &Local, call: &Call, id: i64) -> Result<Vec<Bytes>, Refused> {
+async fn keys(local: &Local, call: &ServerCall, id: i64) -> Result<Vec<Bytes>, Refused> {
     let identity = local.node.caller(call)?.identity;
     let keys = local.node.query(move |applier| {
         let lease = applier.writer().leases().get(id);
-        applier.auth.check_lease(identity.as_ref(), Access::Read, lease)?;
+        applier.auth.check_lease(identity.as_ref(), KeyAccess::Read, lease)?;
         let keys = lease.into_iter().flat_map(|lease| &lease.keys);
         Ok(keys.map(|key| Bytes::copy_from_slice(key)).collect())
     });
@@ -109,14 +109,14 @@ async fn keys(local: &Local, call: &Call, id: i64) -> Result<Vec<Bytes>, Refused
 
 async fn leases(
     local: Rc<Local>,
-    call: Call,
+    call: ServerCall,
     _: LeaseLeasesRequest,
 ) -> Result<LeaseLeasesResponse, Refused> {
     let caller = local.node.caller(&call)?;
     if caller.check_admin().is_err() {
         let readable = local.node.query(move |applier| {
             applier.writer().leases().iter().try_for_each(|lease| {
-                applier.auth.check_lease(caller.identity.as_ref(), Access::Read, Some(lease))
+                applier.auth.check_lease(caller.identity.as_ref(), KeyAccess::Read, Some(lease))
             })
         });
         readable.await??;
@@ -128,7 +128,7 @@ async fn leases(
 
 async fn keep_alive(
     local: Rc<Local>,
-    call: Call,
+    call: ServerCall,
     mut requests: Incoming<LeaseKeepAliveRequest>,
     out: Outgoing<LeaseKeepAliveResponse>,
 ) -> Result<(), Refused> {
@@ -157,7 +157,7 @@ async fn keep_alive(
 
 async fn answer_keepalive(
     local: &Local,
-    call: &Call,
+    call: &ServerCall,
     request: Result<LeaseKeepAliveRequest, Refused>,
 ) -> Result<LeaseKeepAliveResponse, Refused> {
     let LeaseKeepAliveRequest { id } = request?;

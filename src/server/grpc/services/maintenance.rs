@@ -13,18 +13,18 @@ use crate::pb::etcdserverpb::{
     HashResponse, MoveLeaderRequest, MoveLeaderResponse, SnapshotRequest, SnapshotResponse,
     StatusRequest, StatusResponse, alarm_request::AlarmAction,
 };
-use crate::server::cluster::downgrade::Downgrade;
+use crate::server::cluster::downgrade::DowngradeChange;
 use crate::server::cluster::version::VERSION;
 use crate::server::error::{Refused, texts};
-use crate::server::grpc::{Call, Outgoing, Table};
+use crate::server::grpc::{MethodTable, Outgoing, ServerCall};
 use crate::server::maintenance::backup;
 use crate::server::net::context::Local;
 use crate::server::node::{DefragmentError, NodeStatus};
-use crate::server::write::propose::Outcome;
+use crate::server::write::propose::ApplyOutcome;
 use crate::server::write::validate;
-use crate::store::{Applied, View};
+use crate::store::{Applied, StoreView};
 
-pub(crate) fn methods(table: Table<Local>) -> Table<Local> {
+pub(crate) fn methods(table: MethodTable<Local>) -> MethodTable<Local> {
     table
         .unary("/etcdserverpb.Maintenance/Alarm", alarm)
         .unary("/etcdserverpb.Maintenance/Status", status)
@@ -38,7 +38,7 @@ pub(crate) fn methods(table: Table<Local>) -> Table<Local> {
 
 async fn alarm(
     local: Rc<Local>,
-    call: Call,
+    call: ServerCall,
     request: AlarmRequest,
 ) -> Result<AlarmResponse, Refused> {
     if request.action != AlarmAction::Get as i32 {
@@ -48,14 +48,18 @@ async fn alarm(
         return Ok(AlarmResponse { header: Some(local.node.header_now()), alarms: Vec::new() });
     };
     match local.node.write_for(&call, request).await? {
-        Outcome { revision, applied: Applied::Alarm(alarms) } => {
+        ApplyOutcome { revision, applied: Applied::Alarm(alarms) } => {
             Ok(AlarmResponse { header: Some(local.node.header(revision)), alarms })
         }
         other => Err(super::kv::unexpected(&other)),
     }
 }
 
-async fn status(local: Rc<Local>, _: Call, _: StatusRequest) -> Result<StatusResponse, Refused> {
+async fn status(
+    local: Rc<Local>,
+    _: ServerCall,
+    _: StatusRequest,
+) -> Result<StatusResponse, Refused> {
     let node = &local.node;
     let status = local.node.status();
     let signed = |number: u64| i64::try_from(number).unwrap_or(i64::MAX);
@@ -104,7 +108,7 @@ fn alarm_text(alarm: &AlarmMember) -> String {
 
 async fn defragment(
     local: Rc<Local>,
-    _: Call,
+    _: ServerCall,
     _: DefragmentRequest,
 ) -> Result<DefragmentResponse, Refused> {
     let begun = Instant::now();
@@ -136,7 +140,7 @@ async fn run_scan<T: Send + 'static>(
     tokio::task::spawn_blocking(run).await.map_err(Refused::unknown)
 }
 
-async fn hash(local: Rc<Local>, _: Call, _: HashRequest) -> Result<HashResponse, Refused> {
+async fn hash(local: Rc<Local>, _: ServerCall, _: HashRequest) -> Result<HashResponse, Refused> {
     let view = local.node.committed().await?;
     let header = Some(local.node.header(view.revision()));
     let begun = Instant::now();
@@ -147,7 +151,7 @@ async fn hash(local: Rc<Local>, _: Call, _: HashRequest) -> Result<HashResponse,
 
 async fn hash_kv(
     local: Rc<Local>,
-    _: Call,
+    _: ServerCall,
     request: HashKvRequest,
 ) -> Result<HashKvResponse, Refused> {
     if let Some(stored) = local.node.compaction_hash(request.revision).await {
@@ -161,7 +165,7 @@ async fn hash_kv(
     let view = local.node.view();
     let header = Some(local.node.header(view.revision()));
     let compact_revision = view.compacted();
-    let work = move |view: &View| view.hash_kv(request.revision);
+    let work = move |view: &StoreView| view.hash_kv(request.revision);
     let begun = Instant::now();
     let (hash, hash_revision) = run_scan(&local, move || work(&view)).await??;
     local.node.counters().revision_hashes.record(begun.elapsed());
@@ -170,7 +174,7 @@ async fn hash_kv(
 
 async fn snapshot(
     local: Rc<Local>,
-    call: Call,
+    call: ServerCall,
     _: SnapshotRequest,
     out: Outgoing<SnapshotResponse>,
 ) -> Result<(), Refused> {
@@ -186,7 +190,7 @@ async fn snapshot(
 
 async fn move_leader(
     local: Rc<Local>,
-    _: Call,
+    _: ServerCall,
     request: MoveLeaderRequest,
 ) -> Result<MoveLeaderResponse, Refused> {
     let status = local.node.status();
@@ -201,13 +205,13 @@ async fn move_leader(
 
 async fn downgrade(
     local: Rc<Local>,
-    _: Call,
+    _: ServerCall,
     request: DowngradeRequest,
 ) -> Result<DowngradeResponse, Refused> {
     let action = match request.action {
-        0 => Downgrade::Validate(request.version),
-        1 => Downgrade::Enable(request.version),
-        2 => Downgrade::Cancel,
+        0 => DowngradeChange::Validate(request.version),
+        1 => DowngradeChange::Enable(request.version),
+        2 => DowngradeChange::Cancel,
         _ => return Err(texts::UNKNOWN_METHOD),
     };
     let version = local.node.downgrade(action).await?;

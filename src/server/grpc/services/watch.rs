@@ -13,15 +13,15 @@ use crate::pb::etcdserverpb::{WatchCreateRequest, WatchRequest};
 use crate::pb::framing::HEADER_BYTES;
 use crate::server::error::Refused;
 use crate::server::grpc::transport::slices::FRAME_BYTES;
-use crate::server::grpc::{Call, Incoming, Outgoing, Reply, ReplyQueue, Table};
+use crate::server::grpc::{HandlerReply, Incoming, MethodTable, Outgoing, ReplyQueue, ServerCall};
 use crate::server::net::context::Local;
-use crate::server::watch::{Response, StreamId};
+use crate::server::watch::{StreamId, WatchReply};
 
-pub(crate) fn methods(table: Table<Local>) -> Table<Local> {
+pub(crate) fn methods(table: MethodTable<Local>) -> MethodTable<Local> {
     table.bidi("/etcdserverpb.Watch/Watch", watch)
 }
 
-impl Reply for Response {
+impl HandlerReply for WatchReply {
     fn append(&self, out: &mut BytesMut) {
         append_start(self, out, 0);
     }
@@ -39,7 +39,7 @@ impl Reply for Response {
 }
 
 /// Appends the gRPC frame of a response, except for the last `omitted` bytes of its last event.
-fn append_start(response: &Response, out: &mut BytesMut, omitted: usize) {
+fn append_start(response: &WatchReply, out: &mut BytesMut, omitted: usize) {
     let length = response.encoded_len();
     out.reserve(HEADER_BYTES + length - omitted);
     out.put_u8(0);
@@ -68,9 +68,9 @@ impl Drop for StreamGuard {
 
 async fn watch(
     local: Rc<Local>,
-    call: Call,
+    call: ServerCall,
     requests: Incoming<WatchRequest>,
-    out: Outgoing<Response>,
+    out: Outgoing<WatchReply>,
 ) -> Result<(), Refused> {
     let guard = StreamGuard { stream: local.watching.open(), local: Rc::clone(&local) };
     let interval = local.watching.interval();
@@ -89,19 +89,19 @@ async fn watch(
 }
 
 /// Requires read permission on the watched range. As in etcd, only creation is checked.
-fn authorize(local: &Local, call: &Call, create: &WatchCreateRequest) -> Result<(), Refused> {
+fn authorize(local: &Local, call: &ServerCall, create: &WatchCreateRequest) -> Result<(), Refused> {
     let key: &[u8] = if create.key.is_empty() { &[0] } else { &create.key };
     local.node.caller(call)?.check_read(key, &create.range_end)
 }
 
 struct WatchStream<'c> {
-    call: &'c Call,
+    call: &'c ServerCall,
     requests: Incoming<WatchRequest>,
     /// False once the client has closed its sending side. Events continue after that.
     requests_open: bool,
     /// Whether reading is paused until the client reads the queued replies.
     paused: bool,
-    out: Outgoing<Response>,
+    out: Outgoing<WatchReply>,
     guard: StreamGuard,
     interval: Duration,
     notify: Pin<Box<Sleep>>,

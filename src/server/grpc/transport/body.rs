@@ -21,11 +21,11 @@ static MESSAGE: HeaderName = HeaderName::from_static("grpc-message");
 static ENCODING: HeaderName = HeaderName::from_static("grpc-encoding");
 
 /// The body of a response.
-pub struct Body(Kind);
+pub struct ResponseBody(Kind);
 
-impl std::fmt::Debug for Body {
+impl std::fmt::Debug for ResponseBody {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        f.debug_struct("Body").finish_non_exhaustive()
+        f.debug_struct("ResponseBody").finish_non_exhaustive()
     }
 }
 
@@ -45,7 +45,7 @@ enum Kind {
     Stream(Running),
 }
 
-impl Body {
+impl ResponseBody {
     /// Creates an HTTP body that sends each item as one chunk.
     pub(crate) fn chunks(chunks: LocalBoxStream<'static, Bytes>) -> Self {
         Self(Kind::Chunks(chunks))
@@ -74,7 +74,7 @@ impl Body {
     }
 }
 
-impl http_body::Body for Body {
+impl http_body::Body for ResponseBody {
     type Data = Bytes;
     type Error = Infallible;
 
@@ -150,8 +150,8 @@ fn trailers(refused: Option<&Refused>) -> HeaderMap {
     headers
 }
 
-fn answer(content_type: HeaderValue, gzip: bool, kind: Kind) -> Response<Body> {
-    let mut response = Response::new(Body(kind));
+fn answer(content_type: HeaderValue, gzip: bool, kind: Kind) -> Response<ResponseBody> {
+    let mut response = Response::new(ResponseBody(kind));
     // Allocate one entry. By default, the map would allocate six entries of about 100 bytes each.
     *response.headers_mut() = HeaderMap::with_capacity(1);
     response.headers_mut().insert(CONTENT_TYPE, content_type);
@@ -162,7 +162,11 @@ fn answer(content_type: HeaderValue, gzip: bool, kind: Kind) -> Response<Body> {
 }
 
 /// Builds the response of a unary call. A reply with a gap is never compressed.
-pub(crate) fn reply(content_type: HeaderValue, gzip: bool, frame: ReplyFrame) -> Response<Body> {
+pub(crate) fn reply(
+    content_type: HeaderValue,
+    gzip: bool,
+    frame: ReplyFrame,
+) -> Response<ResponseBody> {
     if frame.gap.is_some() {
         let mut queue = Box::<ReplyQueue>::default();
         queue.push_frame(frame);
@@ -176,12 +180,19 @@ pub(crate) fn reply(content_type: HeaderValue, gzip: bool, frame: ReplyFrame) ->
 }
 
 /// Builds a response that streams the handler's replies.
-pub(crate) fn stream(content_type: HeaderValue, gzip: bool, running: Running) -> Response<Body> {
+pub(crate) fn stream(
+    content_type: HeaderValue,
+    gzip: bool,
+    running: Running,
+) -> Response<ResponseBody> {
     answer(content_type, gzip, Kind::Stream(running))
 }
 
 /// Builds a trailers-only response, whose headers carry the status.
-pub(crate) fn refused(content_type: HeaderValue, refused: Option<&Refused>) -> Response<Body> {
+pub(crate) fn refused(
+    content_type: HeaderValue,
+    refused: Option<&Refused>,
+) -> Response<ResponseBody> {
     let mut response =
         answer(content_type, false, refused.cloned().map_or(Kind::End, Kind::Failed));
     set(response.headers_mut(), refused);

@@ -9,7 +9,7 @@ use hyper::header::{AUTHORIZATION, HeaderMap, HeaderName, HeaderValue};
 use percent_encoding::{AsciiSet, CONTROLS, utf8_percent_encode};
 use tokio::time::Instant;
 
-use super::frame::Encoding;
+use super::frame::GrpcEncoding;
 use crate::base::go::flags::quoted;
 use crate::pb::redact::debug_only;
 use crate::pb::status::Code;
@@ -17,7 +17,7 @@ use crate::server::error::Refused;
 
 /// The client of a connection.
 #[derive(Debug, Clone, Default)]
-pub(crate) struct Peer {
+pub(crate) struct ClientPeer {
     /// `None` on a Unix socket.
     pub(crate) address: Option<SocketAddr>,
     pub(crate) tls: bool,
@@ -27,7 +27,7 @@ pub(crate) struct Peer {
 
 /// Everything a handler knows about a call except its messages.
 #[derive(Clone)]
-pub struct Call {
+pub struct ServerCall {
     /// The method's full path: `/etcdserverpb.KV/Put`.
     pub method: &'static str,
     /// Whether the method streams requests or replies.
@@ -37,15 +37,15 @@ pub struct Call {
     /// The client's address, or `None` on a Unix socket.
     pub peer: Option<SocketAddr>,
     pub(crate) headers: HeaderMap,
-    pub(crate) encoding: Encoding,
+    pub(crate) encoding: GrpcEncoding,
     pub(crate) common_name: Option<Arc<str>>,
     pub(crate) via_gateway: bool,
 }
 
 // The headers hold the caller's token.
-debug_only!(Call: method, streams, deadline, peer);
+debug_only!(ServerCall: method, streams, deadline, peer);
 
-impl Call {
+impl ServerCall {
     /// Returns the first value of a metadata key.
     pub fn metadata(&self, key: &HeaderName) -> Option<&[u8]> {
         self.headers.get(key).map(HeaderValue::as_bytes)
@@ -68,7 +68,7 @@ impl Call {
 
     /// Returns whether a reply is compressed or converted to JSON, so that it cannot have a gap.
     pub(crate) fn needs_whole_replies(&self) -> bool {
-        self.encoding == Encoding::Gzip || self.via_gateway
+        self.encoding == GrpcEncoding::Gzip || self.via_gateway
     }
 
     /// Returns whether the call came through the JSON gateway or an external grpc-gateway.

@@ -23,14 +23,14 @@ use hyper::service::service_fn;
 use hyper_util::rt::{TokioIo, TokioTimer};
 use tokio::io::{AsyncRead, AsyncReadExt as _, AsyncWrite};
 
-use super::call::{Peer, is_grpc};
+use super::call::{ClientPeer, is_grpc};
 use super::coalesce::Coalescing;
 use super::guarded::{Activity, Guarded, MAX_FRAMES_PER_TURN};
 use super::half_close::HalfClose;
 use super::hooks::Admit;
 use super::keepalive;
 use super::rewind::Rewind;
-use super::router::{Answer, Table};
+use super::router::{AnswerFuture, MethodTable};
 use super::slices::{FRAME_BYTES, Sliced};
 use super::stream::Streams;
 use super::wait::PingAcks;
@@ -39,7 +39,7 @@ use crate::server::options::{GRPC_OVERHEAD_BYTES, MAX_REQUEST_BYTES};
 
 /// Limits on what clients can make the server hold.
 #[derive(Debug, Clone)]
-pub struct Limits {
+pub struct TransportLimits {
     /// The maximum size of a request message, in bytes.
     pub receive: usize,
     /// The maximum total size of partly received requests per runtime, in bytes.
@@ -52,7 +52,7 @@ pub struct Limits {
     pub ping_timeout: Duration,
 }
 
-impl Default for Limits {
+impl Default for TransportLimits {
     /// Returns etcd's defaults.
     fn default() -> Self {
         Self {
@@ -92,9 +92,9 @@ pub(crate) type ConnectionError = Box<dyn std::error::Error + Send + Sync>;
 
 /// Shuts down the connections and streams of one runtime.
 #[derive(Debug, Clone, Default)]
-pub struct Stop(Rc<Streams>);
+pub struct TransportStop(Rc<Streams>);
 
-impl Stop {
+impl TransportStop {
     /// Ends all streams with the status `with`. Each connection closes after its last open call.
     pub fn begin(&self, with: Refused) {
         self.0.end(with);
@@ -113,10 +113,10 @@ impl Stop {
 /// The state that the connections of one runtime share.
 #[derive(Debug)]
 pub struct Served<S> {
-    pub table: Table<S>,
+    pub table: MethodTable<S>,
     pub state: Rc<S>,
-    pub limits: Limits,
-    pub stop: Stop,
+    pub limits: TransportLimits,
+    pub stop: TransportStop,
     pub answers: PingAcks,
 }
 
@@ -140,7 +140,7 @@ pub async fn connection<S: Admit, T>(
 where
     T: AsyncRead + AsyncWrite + Unpin + 'static,
 {
-    let peer = Peer { address: peer, ..Peer::default() };
+    let peer = ClientPeer { address: peer, ..ClientPeer::default() };
     let http = |request| served.table.plain(&served.state, request);
     serve_connection(&served, Box::new(stream), &peer, &http).await.map(drop)
 }
@@ -151,8 +151,8 @@ where
 pub(crate) async fn serve_connection<S: Admit>(
     served: &Served<S>,
     mut stream: Box<dyn Io>,
-    peer: &Peer,
-    http: &dyn Fn(Request<Incoming>) -> Answer,
+    peer: &ClientPeer,
+    http: &dyn Fn(Request<Incoming>) -> AnswerFuture,
 ) -> Result<Option<Box<dyn Io>>, ConnectionError> {
     let head = tokio::select! {
         head = tokio::time::timeout(HEADER_TIMEOUT, read_preface(&mut stream)) => head??,
@@ -169,8 +169,8 @@ pub(crate) async fn serve_connection<S: Admit>(
 async fn serve_http2<S: Admit>(
     served: &Served<S>,
     stream: Box<dyn Io>,
-    peer: &Peer,
-    http: &dyn Fn(Request<Incoming>) -> Answer,
+    peer: &ClientPeer,
+    http: &dyn Fn(Request<Incoming>) -> AnswerFuture,
 ) -> Result<(), ConnectionError> {
     let Served { table, state, limits, stop, answers } = served;
     let activity = Rc::<Activity>::default();
@@ -216,9 +216,9 @@ async fn serve_http2<S: Admit>(
 }
 
 async fn serve_http1(
-    stop: &Stop,
+    stop: &TransportStop,
     stream: Rewind<Box<dyn Io>>,
-    http: &dyn Fn(Request<Incoming>) -> Answer,
+    http: &dyn Fn(Request<Incoming>) -> AnswerFuture,
 ) -> hyper::Result<Box<dyn Io>> {
     let stream = HalfClose::new(stream);
     let http = stream.track(http);

@@ -20,11 +20,11 @@ use crate::pb::status::Code;
 use crate::server::error::Refused;
 
 /// A handler's reply: a protobuf message, or bytes that the handler encoded itself.
-pub trait Reply: 'static {
+pub trait HandlerReply: 'static {
     /// Appends the reply as a gRPC frame, including the five-byte prefix.
     fn append(&self, out: &mut BytesMut);
 
-    /// Like [`Reply::append`], but may share the reply's buffers instead of copying them.
+    /// Like [`HandlerReply::append`], but may share the reply's buffers instead of copying them.
     fn enqueue(&self, queue: &mut ReplyQueue) {
         self.append(queue.tail());
     }
@@ -40,7 +40,7 @@ pub trait Reply: 'static {
     }
 }
 
-impl<M: Message + 'static> Reply for M {
+impl<M: Message + 'static> HandlerReply for M {
     fn append(&self, out: &mut BytesMut) {
         let length = self.encoded_len();
         out.reserve(HEADER_BYTES + length);
@@ -121,7 +121,7 @@ impl Encoded {
     }
 }
 
-impl Reply for Encoded {
+impl HandlerReply for Encoded {
     fn append(&self, out: &mut BytesMut) {
         out.reserve(self.0.len());
         out.put_u8(0);
@@ -213,18 +213,18 @@ pub(crate) fn decode<Q: Message + Default>(bytes: Bytes, kind: Undecodable) -> R
 pub(crate) type Chunks = LocalBoxStream<'static, Result<Bytes, Refused>>;
 
 /// Where the frames of a request come from.
-pub(crate) enum Source {
+pub(crate) enum FrameSource {
     Network(Incoming),
     InProcess(Chunks),
 }
 
-impl std::fmt::Debug for Source {
+impl std::fmt::Debug for FrameSource {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        f.debug_struct("Source").finish_non_exhaustive()
+        f.debug_struct("FrameSource").finish_non_exhaustive()
     }
 }
 
-impl Source {
+impl FrameSource {
     fn poll_chunk(&mut self, cx: &mut Context<'_>) -> Poll<Option<Result<Bytes, Refused>>> {
         match self {
             Self::Network(body) => Pin::new(body)
@@ -240,12 +240,12 @@ impl Source {
 /// Splits a request body into messages.
 #[derive(Debug)]
 pub(crate) struct Messages {
-    body: Source,
+    body: FrameSource,
     frames: Frames,
     limits: Bounds,
     /// The request's `grpc-encoding`.
-    encoding: Encoding,
-    unfinished: Unfinished,
+    encoding: GrpcEncoding,
+    unfinished: UnfinishedBytes,
     pub(super) observed: Observed,
 }
 
@@ -259,25 +259,25 @@ pub(crate) struct Bounds {
 /// The total size of the partly received messages of a runtime.
 ///
 /// A client could open many calls and withhold the last byte of a large message on each.
-/// `Limits::unfinished` bounds that memory, and a message that exceeds it is rejected.
+/// `TransportLimits::unfinished` bounds that memory, and a message that exceeds it is rejected.
 #[derive(Debug, Clone, Default)]
-pub(crate) struct Unfinished(Rc<Cell<usize>>);
+pub(crate) struct UnfinishedBytes(Rc<Cell<usize>>);
 
 const BUFFERS_FULL: Refused = Refused::new(
     Code::ResourceExhausted,
     "grpc: too many partly received requests; retry with fewer large requests at once",
 );
 
-/// A share of [`Unfinished`] for a request buffered outside [`Messages`]. Released on drop.
+/// A share of [`UnfinishedBytes`] for a request buffered outside [`Messages`]. Released on drop.
 #[derive(Debug)]
 pub(crate) struct Reservation {
-    total: Unfinished,
+    total: UnfinishedBytes,
     limit: usize,
     bytes: usize,
 }
 
 impl Reservation {
-    pub(crate) fn new(total: Unfinished, limit: usize) -> Self {
+    pub(crate) fn new(total: UnfinishedBytes, limit: usize) -> Self {
         Self { total, limit, bytes: 0 }
     }
 
@@ -301,17 +301,17 @@ impl Drop for Reservation {
 
 /// The value of `grpc-encoding`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Encoding {
+pub(crate) enum GrpcEncoding {
     Identity,
     Gzip,
 }
 
 impl Messages {
     pub(crate) fn new(
-        body: Source,
+        body: FrameSource,
         limits: Bounds,
-        encoding: Encoding,
-        unfinished: Unfinished,
+        encoding: GrpcEncoding,
+        unfinished: UnfinishedBytes,
     ) -> Self {
         let (frames, observed) = Default::default();
         Self { body, frames, limits, encoding, unfinished, observed }
@@ -367,7 +367,7 @@ impl Messages {
             Bytes::from([&[0][..], &size[..], &message[..]].concat())
         };
         let chunk = self.next().await.transpose().map(|message| message.map(framed));
-        let body = Source::InProcess(Box::pin(futures_util::stream::iter(chunk)));
+        let body = FrameSource::InProcess(Box::pin(futures_util::stream::iter(chunk)));
         let observed = self.observed.clone();
         *self = Self::new(body, self.limits, self.encoding, self.unfinished.clone());
         self.observed = observed;
@@ -387,8 +387,8 @@ impl Messages {
         held.set(held.get() - (copied - self.frames.copied()));
         match (flag, self.encoding) {
             (0, _) => Ok(Some(message)),
-            (1, Encoding::Gzip) => unzip(&message, limit).map(Some),
-            (1, Encoding::Identity) => Err(Refused::new(
+            (1, GrpcEncoding::Gzip) => unzip(&message, limit).map(Some),
+            (1, GrpcEncoding::Identity) => Err(Refused::new(
                 Code::Internal,
                 "grpc: compressed flag set with identity or empty encoding",
             )),

@@ -6,7 +6,7 @@
 use bytes::Bytes;
 use futures_util::{FutureExt as _, StreamExt as _, stream};
 
-use super::frame::{Bounds, Encoding, Messages, Reservation, Source, Unfinished};
+use super::frame::{Bounds, FrameSource, GrpcEncoding, Messages, Reservation, UnfinishedBytes};
 use super::frame_filter::filter_in_chunks;
 use crate::server::error::Refused;
 
@@ -20,10 +20,10 @@ pub(crate) fn grpc_framing(input: &[u8]) {
 
 fn read_messages(body: &[u8], chunk_bytes: usize) -> (Vec<Bytes>, Option<Refused>) {
     let chunks: Vec<_> = body.chunks(chunk_bytes).map(Bytes::copy_from_slice).map(Ok).collect();
-    let source = Source::InProcess(stream::iter(chunks).boxed_local());
+    let source = FrameSource::InProcess(stream::iter(chunks).boxed_local());
     let bounds = Bounds { message: MAX_MESSAGE_BYTES, unfinished: usize::MAX };
-    let unfinished = Unfinished::default();
-    let mut reader = Messages::new(source, bounds, Encoding::Gzip, unfinished.clone());
+    let unfinished = UnfinishedBytes::default();
+    let mut reader = Messages::new(source, bounds, GrpcEncoding::Gzip, unfinished.clone());
     let mut messages = Vec::new();
     let error = loop {
         match reader.next().now_or_never().expect("the source never waits") {

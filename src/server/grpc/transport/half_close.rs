@@ -16,7 +16,7 @@ use hyper::body::Incoming;
 use hyper::{Method, Request};
 use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
 
-use super::router::Answer;
+use super::router::AnswerFuture;
 
 /// The progress of the probe on a connection.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -42,8 +42,8 @@ impl<T> HalfClose<T> {
     /// Wraps the connection's request handler, so that the stream knows when a probe runs.
     pub(super) fn track<'a>(
         &self,
-        handler: &'a dyn Fn(Request<Incoming>) -> Answer,
-    ) -> impl Fn(Request<Incoming>) -> Answer + use<'a, T> {
+        handler: &'a dyn Fn(Request<Incoming>) -> AnswerFuture,
+    ) -> impl Fn(Request<Incoming>) -> AnswerFuture + use<'a, T> {
         let probe = Rc::clone(&self.probe);
         move |request| {
             // A POST or a request with an unfinished body can wait indefinitely, so it must stay

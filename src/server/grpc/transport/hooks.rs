@@ -6,7 +6,7 @@ use std::rc::Rc;
 use bytes::Bytes;
 use tokio::time::Instant;
 
-use super::call::Call;
+use super::call::ServerCall;
 use crate::pb::status::Code;
 use crate::server::error::Refused;
 use crate::server::metrics::Traffic;
@@ -14,24 +14,24 @@ use crate::server::metrics::Traffic;
 /// The state that handlers share, with hooks that run around every call.
 pub trait Admit: 'static {
     /// Runs before the handler. An error rejects the call with that status.
-    fn admit(&self, call: &Call) -> Result<(), Refused>;
+    fn admit(&self, call: &ServerCall) -> Result<(), Refused>;
 
     /// Runs when the response headers are ready.
     fn answered(&self, method: &'static str, code: Code);
 
     /// Runs when a call that reached [`Admit::admit`] finishes or is canceled.
-    fn ended(&self, _call: &Ended) {}
+    fn ended(&self, _call: &CallOutcome) {}
 
     /// Runs after [`Admit::ended`] for a unary call.
     ///
     /// `request` is present if a handler of the KV service ran, and `reply` if the call succeeded.
     /// A large reply lacks the fields that are encoded while it is sent.
-    fn unary_ended(&self, _call: &Ended, _request: Option<&Bytes>, _reply: Option<&[u8]>) {}
+    fn unary_ended(&self, _call: &CallOutcome, _request: Option<&Bytes>, _reply: Option<&[u8]>) {}
 }
 
 /// The outcome of a call.
 #[derive(Debug)]
-pub struct Ended {
+pub struct CallOutcome {
     pub method: &'static str,
     pub streams: bool,
     pub code: Code,
@@ -54,7 +54,7 @@ pub(super) struct CallTracker<S: Admit> {
 }
 
 impl<S: Admit> CallTracker<S> {
-    pub(super) fn new(state: &Rc<S>, call: &Call) -> Self {
+    pub(super) fn new(state: &Rc<S>, call: &ServerCall) -> Self {
         Self {
             state: Rc::clone(state),
             method: call.method,
@@ -68,7 +68,7 @@ impl<S: Admit> CallTracker<S> {
         }
     }
 
-    pub(super) fn admit(&mut self, call: &Call) -> Result<(), Refused> {
+    pub(super) fn admit(&mut self, call: &ServerCall) -> Result<(), Refused> {
         self.admitted = true;
         self.state.admit(call)
     }
@@ -85,7 +85,7 @@ impl<S: Admit> CallTracker<S> {
         if let Some(sent) = &self.streamed {
             self.traffic.sent = sent.get();
         }
-        let call = Ended {
+        let call = CallOutcome {
             method: self.method,
             streams: self.streamed.is_some(),
             code: self.code,

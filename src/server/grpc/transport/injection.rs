@@ -8,41 +8,43 @@ use tokio::time::{sleep, timeout_at};
 
 use super::body;
 use super::hooks::Admit;
-use super::router::{Answer, Started};
+use super::router::{AnswerFuture, Started};
 use crate::server::error::{Refused, texts};
 
 #[derive(Debug, Clone)]
 pub(crate) struct Injection {
-    pub(crate) effect: Effect,
+    pub(crate) effect: InjectedEffect,
     /// Whether the handler runs before the effect.
     pub(crate) after_handler: bool,
 }
 
 #[derive(Debug, Clone)]
-pub(crate) enum Effect {
+pub(crate) enum InjectedEffect {
     /// Replaces the result of the call.
     Error(Refused),
     Delay(Duration),
 }
 
-pub(super) type Handler<S> = Rc<dyn Fn(Started<S>) -> Answer>;
+pub(super) type Handler<S> = Rc<dyn Fn(Started<S>) -> AnswerFuture>;
 
 impl Injection {
-    pub(super) fn run<S: Admit>(self, handler: &Handler<S>, started: Started<S>) -> Answer {
+    pub(super) fn run<S: Admit>(self, handler: &Handler<S>, started: Started<S>) -> AnswerFuture {
         started.messages.observed.report(|observer| observer.injected(&self));
         match self.effect {
-            Effect::Error(error) if self.after_handler => {
+            InjectedEffect::Error(error) if self.after_handler => {
                 let response = body::refused(started.content_type.clone(), Some(&error));
                 Box::pin(handler(started).map(|_| response))
             }
-            Effect::Error(error) => fail(started, error),
-            Effect::Delay(delay) if self.after_handler => delay_reply(handler, started, delay),
-            Effect::Delay(delay) => delay_request(Rc::clone(handler), started, delay),
+            InjectedEffect::Error(error) => fail(started, error),
+            InjectedEffect::Delay(delay) if self.after_handler => {
+                delay_reply(handler, started, delay)
+            }
+            InjectedEffect::Delay(delay) => delay_request(Rc::clone(handler), started, delay),
         }
     }
 }
 
-fn fail<S>(started: Started<S>, error: Refused) -> Answer {
+fn fail<S>(started: Started<S>, error: Refused) -> AnswerFuture {
     let Started { mut messages, call, content_type, .. } = started;
     Box::pin(async move {
         // Read the request first. Otherwise a client that is still sending could see a stream reset
@@ -65,7 +67,7 @@ fn delay_request<S: Admit>(
     handler: Handler<S>,
     mut started: Started<S>,
     delay: Duration,
-) -> Answer {
+) -> AnswerFuture {
     Box::pin(async move {
         let interrupt = started.interrupt();
         let wait = async {
@@ -86,7 +88,11 @@ fn delay_request<S: Admit>(
     })
 }
 
-fn delay_reply<S: Admit>(handler: &Handler<S>, started: Started<S>, delay: Duration) -> Answer {
+fn delay_reply<S: Admit>(
+    handler: &Handler<S>,
+    started: Started<S>,
+    delay: Duration,
+) -> AnswerFuture {
     let interrupt = started.interrupt();
     let content_type = started.content_type.clone();
     let answer = handler(started);

@@ -7,11 +7,11 @@ use std::future::pending;
 
 use tokio::time::sleep;
 
-use super::connection::Limits;
+use super::connection::TransportLimits;
 use super::guarded::Activity;
 
 /// Pings an idle client. Returns once the client has shown no activity since a ping.
-pub(super) async fn until_silent(activity: &Activity, limits: &Limits) {
+pub(super) async fn until_silent(activity: &Activity, limits: &TransportLimits) {
     let Some(interval) = limits.ping_after else { return pending().await };
     loop {
         let last = activity.last_seen();

@@ -6,12 +6,12 @@ use std::rc::Rc;
 
 use bytes::Bytes;
 
-use super::call::Call;
+use super::call::ServerCall;
 use super::injection::Injection;
 use crate::server::error::Refused;
 
 /// Follows one call. If the client cancels the call, this is dropped without [`Self::ended`].
-pub(crate) trait Observer: std::fmt::Debug {
+pub(crate) trait CallObserver: std::fmt::Debug {
     /// Reports that a test control fails or delays the call. This precedes the other reports.
     fn injected(&mut self, injection: &Injection);
 
@@ -28,10 +28,10 @@ pub(crate) trait Observer: std::fmt::Debug {
 
 /// The observer of a call, if the server has a [`CallLog`].
 #[derive(Debug, Clone, Default)]
-pub(crate) struct Observed(Option<Rc<RefCell<dyn Observer>>>);
+pub(crate) struct Observed(Option<Rc<RefCell<dyn CallObserver>>>);
 
 impl Observed {
-    pub(crate) fn by(observer: impl Observer + 'static) -> Self {
+    pub(crate) fn by(observer: impl CallObserver + 'static) -> Self {
         Self(Some(Rc::new(RefCell::new(observer))))
     }
 
@@ -39,7 +39,7 @@ impl Observed {
         self.0.is_some()
     }
 
-    pub(super) fn report(&self, report: impl FnOnce(&mut dyn Observer)) {
+    pub(super) fn report(&self, report: impl FnOnce(&mut dyn CallObserver)) {
         if let Some(observer) = &self.0 {
             report(&mut *observer.borrow_mut());
         }
@@ -58,7 +58,7 @@ pub(crate) struct Rejected<'a> {
 
 /// Receives every call of a method table.
 pub(crate) trait CallLog {
-    fn observe(&self, call: &Call) -> Observed;
+    fn observe(&self, call: &ServerCall) -> Observed;
 
     fn rejected(&self, call: &Rejected<'_>);
 }

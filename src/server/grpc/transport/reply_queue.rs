@@ -6,13 +6,13 @@ use std::task::{Context, Poll, ready};
 use bytes::{BufMut as _, Bytes, BytesMut};
 use tokio::sync::mpsc;
 
-use super::frame::{Encoded, Reply, check_reply_size, framed_length};
+use super::frame::{Encoded, HandlerReply, check_reply_size, framed_length};
 use crate::pb::framing::HEADER_BYTES;
 use crate::server::error::Refused;
 
 /// A part of a message that is encoded while the message is sent.
 #[derive(Debug)]
-pub(crate) struct Gap {
+pub(crate) struct StreamedPart {
     /// The number of bytes that have not arrived yet.
     pub(crate) length: usize,
     /// The number of the message's bytes after the gap.
@@ -20,7 +20,7 @@ pub(crate) struct Gap {
     pub(crate) chunks: mpsc::Receiver<Result<Bytes, Refused>>,
 }
 
-impl Gap {
+impl StreamedPart {
     fn poll_chunk(&mut self, cx: &mut Context<'_>) -> Poll<Result<Bytes, Refused>> {
         let Some(chunk) = ready!(self.chunks.poll_recv(cx)).transpose()? else {
             return Poll::Ready(Err(Refused::unknown("the reply ended early")));
@@ -35,17 +35,17 @@ impl Gap {
 pub struct ReplyFrame {
     /// The frame without its gap. The length in the prefix includes the gap.
     pub(super) bytes: BytesMut,
-    pub(super) gap: Option<Box<Gap>>,
+    pub(super) gap: Option<Box<StreamedPart>>,
 }
 
-impl<R: Reply> From<R> for ReplyFrame {
+impl<R: HandlerReply> From<R> for ReplyFrame {
     fn from(reply: R) -> Self {
         Self { bytes: reply.frame(), gap: None }
     }
 }
 
 impl ReplyFrame {
-    pub(crate) fn with_gap(message: Encoded, gap: Gap) -> Self {
+    pub(crate) fn with_gap(message: Encoded, gap: StreamedPart) -> Self {
         let length = framed_length(message.len() + gap.length);
         let mut bytes = message.frame();
         (&mut bytes[1..HEADER_BYTES]).put_u32(length);
@@ -81,7 +81,7 @@ impl ReplyFrame {
 #[derive(Debug)]
 enum Part {
     Ready(Bytes),
-    Gap(Box<Gap>),
+    Gap(Box<StreamedPart>),
 }
 
 /// The bytes that a call has yet to send, in order.

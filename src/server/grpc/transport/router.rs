@@ -11,10 +11,12 @@ use hyper::{Method as Verb, Request, Response, StatusCode};
 use prost::Message;
 use tokio::time::{Instant, timeout_at};
 
-use super::body::{self, Body};
-use super::call::{self, Call, Peer, content_type};
-use super::connection::Limits;
-use super::frame::{self, Bounds, Chunks, Encoding, Messages, Reply, Source, Undecodable};
+use super::body::{self, ResponseBody};
+use super::call::{self, ClientPeer, ServerCall, content_type};
+use super::connection::TransportLimits;
+use super::frame::{
+    self, Bounds, Chunks, FrameSource, GrpcEncoding, HandlerReply, Messages, Undecodable,
+};
 use super::hooks::{Admit, CallTracker};
 use super::injection::{Handler, Injection};
 use super::observer::{CallLog, Rejected};
@@ -25,14 +27,14 @@ use crate::base::go::flags::quoted;
 use crate::pb::status::Code;
 use crate::server::error::{Refused, texts};
 
-/// Tells a [`Table::blocking`] handler when to stop waiting.
+/// Tells a [`MethodTable::blocking`] handler when to stop waiting.
 #[derive(Debug)]
-pub(crate) struct Interrupt {
+pub(crate) struct CallInterrupt {
     deadline: Option<Instant>,
     streams: Rc<Streams>,
 }
 
-impl Interrupt {
+impl CallInterrupt {
     /// Waits until the deadline passes or the server stops, and returns the status to reply with.
     pub(crate) async fn wait(&self) -> Refused {
         match self.deadline {
@@ -42,56 +44,56 @@ impl Interrupt {
     }
 }
 
-pub(crate) type Answer = Pin<Box<dyn Future<Output = Response<Body>>>>;
+pub(crate) type AnswerFuture = Pin<Box<dyn Future<Output = Response<ResponseBody>>>>;
 
 /// A call with its body, on the way to its handler.
 pub(super) struct Started<S> {
     pub(super) state: Rc<S>,
     streams: Rc<Streams>,
-    pub(super) call: Call,
+    pub(super) call: ServerCall,
     pub(super) content_type: HeaderValue,
     pub(super) messages: Messages,
 }
 
 impl<S: Admit> Started<S> {
-    pub(super) fn interrupt(&self) -> Interrupt {
-        Interrupt { deadline: self.call.deadline, streams: Rc::clone(&self.streams) }
+    pub(super) fn interrupt(&self) -> CallInterrupt {
+        CallInterrupt { deadline: self.call.deadline, streams: Rc::clone(&self.streams) }
     }
 
     pub(super) fn gzip(&self) -> bool {
-        self.call.encoding == Encoding::Gzip
+        self.call.encoding == GrpcEncoding::Gzip
     }
 }
 
 struct Entry<S> {
     path: &'static str,
     streams: bool,
-    run: Box<dyn Fn(Started<S>) -> Answer>,
+    run: Box<dyn Fn(Started<S>) -> AnswerFuture>,
 }
 
-type Plain<S> = Box<dyn Fn(Rc<S>, Request<RequestBody>) -> Answer>;
+type Plain<S> = Box<dyn Fn(Rc<S>, Request<RequestBody>) -> AnswerFuture>;
 
 /// The methods of a server.
-pub struct Table<S> {
+pub struct MethodTable<S> {
     methods: HashMap<&'static str, Entry<S>>,
     plain: Plain<S>,
     log: Option<Box<dyn CallLog>>,
 }
 
-impl<S> fmt::Debug for Table<S> {
+impl<S> fmt::Debug for MethodTable<S> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.debug_set().entries(self.methods.keys()).finish()
     }
 }
 
-impl<S: Admit> Table<S> {
+impl<S: Admit> MethodTable<S> {
     /// Creates a table without methods. `plain` handles the HTTP requests that are not gRPC.
     pub fn new<F, A>(plain: F) -> Self
     where
         F: Fn(Rc<S>, Request<RequestBody>) -> A + 'static,
-        A: Future<Output = Response<Body>> + 'static,
+        A: Future<Output = Response<ResponseBody>> + 'static,
     {
-        let plain = Box::new(move |state, request| Box::pin(plain(state, request)) as Answer);
+        let plain = Box::new(move |state, request| Box::pin(plain(state, request)) as AnswerFuture);
         Self { methods: HashMap::new(), plain, log: None }
     }
 
@@ -99,7 +101,7 @@ impl<S: Admit> Table<S> {
         mut self,
         path: &'static str,
         streams: bool,
-        run: impl Fn(Started<S>) -> Answer + 'static,
+        run: impl Fn(Started<S>) -> AnswerFuture + 'static,
     ) -> Self {
         let entry = Entry { path, streams, run: Box::new(run) };
         let before = self.methods.insert(path, entry);
@@ -113,7 +115,7 @@ impl<S: Admit> Table<S> {
     where
         Q: Message + Default + 'static,
         R: Into<ReplyFrame> + 'static,
-        F: Fn(Rc<S>, Call, Q) -> A + Clone + 'static,
+        F: Fn(Rc<S>, ServerCall, Q) -> A + Clone + 'static,
         A: Future<Output = Result<R, Refused>> + 'static,
     {
         self.add(path, false, move |started| {
@@ -123,12 +125,12 @@ impl<S: Admit> Table<S> {
 
     /// Adds a unary method that can wait indefinitely.
     ///
-    /// The handler is not dropped at the deadline. It must return when its [`Interrupt`] fires.
+    /// The handler is not dropped at the deadline. It must return when its [`CallInterrupt`] fires.
     pub(crate) fn blocking<Q, R, F, A>(self, path: &'static str, handler: F) -> Self
     where
         Q: Message + Default + 'static,
-        R: Reply,
-        F: Fn(Rc<S>, Call, Q, Interrupt) -> A + Copy + 'static,
+        R: HandlerReply,
+        F: Fn(Rc<S>, ServerCall, Q, CallInterrupt) -> A + Copy + 'static,
         A: Future<Output = Result<R, Refused>> + 'static,
     {
         self.add(path, false, move |started| {
@@ -143,8 +145,8 @@ impl<S: Admit> Table<S> {
     pub fn server_stream<Q, R, F, A>(self, path: &'static str, handler: F) -> Self
     where
         Q: Message + Default + 'static,
-        R: Reply,
-        F: Fn(Rc<S>, Call, Q, Outgoing<R>) -> A + Clone + 'static,
+        R: HandlerReply,
+        F: Fn(Rc<S>, ServerCall, Q, Outgoing<R>) -> A + Clone + 'static,
         A: Future<Output = Result<(), Refused>> + 'static,
     {
         self.add(path, true, move |started| {
@@ -172,8 +174,8 @@ impl<S: Admit> Table<S> {
     pub fn bidi<Q, R, F, A>(self, path: &'static str, handler: F) -> Self
     where
         Q: Message + Default + 'static,
-        R: Reply,
-        F: Fn(Rc<S>, Call, Incoming<Q>, Outgoing<R>) -> A + Clone + 'static,
+        R: HandlerReply,
+        F: Fn(Rc<S>, ServerCall, Incoming<Q>, Outgoing<R>) -> A + Clone + 'static,
         A: Future<Output = Result<(), Refused>> + 'static,
     {
         self.add(path, true, move |started| {
@@ -211,7 +213,7 @@ impl<S: Admit> Table<S> {
         }
     }
 
-    fn start(&self, entry: &Entry<S>, mut started: Started<S>) -> Answer {
+    fn start(&self, entry: &Entry<S>, mut started: Started<S>) -> AnswerFuture {
         if let Some(log) = &self.log {
             started.messages.observed = log.observe(&started.call);
         }
@@ -227,7 +229,7 @@ impl<S: Admit> Table<S> {
     }
 
     /// Handles an HTTP request that is not gRPC.
-    pub(crate) fn plain(&self, state: &Rc<S>, request: Request<RequestBody>) -> Answer {
+    pub(crate) fn plain(&self, state: &Rc<S>, request: Request<RequestBody>) -> AnswerFuture {
         (self.plain)(Rc::clone(state), request)
     }
 
@@ -236,13 +238,13 @@ impl<S: Admit> Table<S> {
         &self,
         state: &Rc<S>,
         streams: &Rc<Streams>,
-        limits: &Limits,
-        call: Call,
+        limits: &TransportLimits,
+        call: ServerCall,
         frames: Chunks,
-    ) -> Result<Answer, Refused> {
+    ) -> Result<AnswerFuture, Refused> {
         let entry = self.entry(call.method)?;
         let bounds = Bounds { message: limits.receive, unfinished: limits.unfinished };
-        let source = Source::InProcess(frames);
+        let source = FrameSource::InProcess(frames);
         Ok(self.start(
             entry,
             Started {
@@ -260,10 +262,10 @@ impl<S: Admit> Table<S> {
         &self,
         state: &Rc<S>,
         streams: &Rc<Streams>,
-        limits: &Limits,
-        peer: &Peer,
+        limits: &TransportLimits,
+        peer: &ClientPeer,
         request: Request<RequestBody>,
-    ) -> Result<Answer, Box<Response<Body>>> {
+    ) -> Result<AnswerFuture, Box<Response<ResponseBody>>> {
         let begun = Instant::now();
         let (parts, body) = request.into_parts();
         let reject = |status, answer_type, error: &Refused| {
@@ -305,8 +307,8 @@ impl<S: Admit> Table<S> {
         };
         let bounds = Bounds { message: limits.receive, unfinished: limits.unfinished };
         let messages =
-            Messages::new(Source::Network(body), bounds, encoding, streams.unfinished.clone());
-        let call = Call {
+            Messages::new(FrameSource::Network(body), bounds, encoding, streams.unfinished.clone());
+        let call = ServerCall {
             method: entry.path,
             streams: entry.streams,
             deadline,
@@ -352,7 +354,7 @@ fn rejection(
     status: StatusCode,
     answer_type: HeaderValue,
     refused: &Refused,
-) -> Box<Response<Body>> {
+) -> Box<Response<ResponseBody>> {
     let mut response = body::refused(answer_type, Some(refused));
     *response.status_mut() = status;
     Box::new(response)
@@ -363,11 +365,11 @@ fn timeout(headers: &HeaderMap) -> Result<Option<std::time::Duration>, Refused> 
     headers.get(&TIMEOUT).map(|value| call::timeout(value.as_bytes())).transpose()
 }
 
-fn encoding(headers: &HeaderMap) -> Result<Encoding, Refused> {
+fn encoding(headers: &HeaderMap) -> Result<GrpcEncoding, Refused> {
     static ENCODING: HeaderName = HeaderName::from_static("grpc-encoding");
     match headers.get(&ENCODING).map(HeaderValue::as_bytes) {
-        None | Some(b"" | b"identity") => Ok(Encoding::Identity),
-        Some(b"gzip") => Ok(Encoding::Gzip),
+        None | Some(b"" | b"identity") => Ok(GrpcEncoding::Identity),
+        Some(b"gzip") => Ok(GrpcEncoding::Gzip),
         Some(other) => {
             let name = quoted(other);
             let text = format!("grpc: Decompressor is not installed for grpc-encoding {name}");
@@ -376,11 +378,11 @@ fn encoding(headers: &HeaderMap) -> Result<Encoding, Refused> {
     }
 }
 
-fn streaming<S, R, F, A>(started: Started<S>, handler: F) -> Answer
+fn streaming<S, R, F, A>(started: Started<S>, handler: F) -> AnswerFuture
 where
     S: Admit,
-    R: Reply,
-    F: FnOnce(Rc<S>, Call, Messages, Outgoing<R>) -> A + 'static,
+    R: HandlerReply,
+    F: FnOnce(Rc<S>, ServerCall, Messages, Outgoing<R>) -> A + 'static,
     A: Future<Output = Result<(), Refused>> + 'static,
 {
     let gzip = started.gzip();

@@ -19,7 +19,7 @@ use std::task::{Context, Poll, ready};
 use bytes::Bytes;
 use http_body::{Frame, SizeHint};
 
-use super::body::Body;
+use super::body::ResponseBody;
 use super::send_rate::MIN_QUEUE_BYTES;
 
 /// HTTP/2's default frame size.
@@ -59,7 +59,7 @@ impl Turns {
 
 /// A response body that yields large chunks in slices.
 pub(super) struct Sliced {
-    body: Body,
+    body: ResponseBody,
     /// The part of the current chunk that hyper has not taken yet.
     rest: Bytes,
     turns: Rc<Turns>,
@@ -68,7 +68,7 @@ pub(super) struct Sliced {
 }
 
 impl Sliced {
-    pub(super) fn new(body: Body, turns: Rc<Turns>) -> Self {
+    pub(super) fn new(body: ResponseBody, turns: Rc<Turns>) -> Self {
         Self { body, rest: Bytes::new(), turns, is_counted: false }
     }
 

@@ -23,7 +23,7 @@ use tokio::task::JoinHandle;
 
 use crate::pb::framing::HEADER_BYTES;
 
-use super::frame::{self, Messages, Reply, Undecodable};
+use super::frame::{self, HandlerReply, Messages, Undecodable};
 use super::observer::Observed;
 use super::reply_queue::{ReplyFrame, ReplyQueue};
 use crate::server::error::{Refused, texts};
@@ -110,7 +110,7 @@ impl fmt::Debug for Shared {
     }
 }
 
-impl<R: Reply> Outgoing<R> {
+impl<R: HandlerReply> Outgoing<R> {
     /// The number of buffered bytes at which [`Outgoing::send`] waits.
     pub(crate) const ROOM: usize = 64 << 10;
 
@@ -254,7 +254,7 @@ pub(crate) struct Streams {
     opened: Cell<u64>,
     end: RefCell<Option<Refused>>,
     ending: tokio::sync::Notify,
-    pub(crate) unfinished: frame::Unfinished,
+    pub(crate) unfinished: frame::UnfinishedBytes,
 }
 
 impl Streams {
@@ -327,7 +327,7 @@ impl fmt::Debug for Running {
 
 impl Running {
     /// Starts `handler` on its own task.
-    pub(crate) fn spawn<R: Reply>(
+    pub(crate) fn spawn<R: HandlerReply>(
         outgoing: &Outgoing<R>,
         streams: &Rc<Streams>,
         handler: Handler,

@@ -14,13 +14,13 @@ use hyper::header::HeaderValue;
 use prost::Message;
 use tokio::time::timeout_at;
 
-use super::body::{self, Body};
-use super::call::Call;
+use super::body::{self, ResponseBody};
+use super::call::ServerCall;
 use super::frame::{self, Undecodable};
 use super::hooks::{Admit, CallTracker};
 use super::observer::Observed;
 use super::reply_queue::ReplyFrame;
-use super::router::{Answer, Started};
+use super::router::{AnswerFuture, Started};
 use crate::server::error::{Refused, texts};
 
 /// What happens to a running handler when the deadline of its call passes.
@@ -36,12 +36,12 @@ pub(super) fn start<S, Q, R, F, A>(
     handler: F,
     started: Started<S>,
     on_deadline: OnDeadline,
-) -> Answer
+) -> AnswerFuture
 where
     S: Admit,
     Q: Message + Default,
     R: Into<ReplyFrame> + 'static,
-    F: FnOnce(Rc<S>, Call, Q) -> A + 'static,
+    F: FnOnce(Rc<S>, ServerCall, Q) -> A + 'static,
     A: Future<Output = Result<R, Refused>> + 'static,
 {
     let gzip = started.gzip();
@@ -59,18 +59,18 @@ where
             Some(at) => timeout_at(at, messages.next()).await.unwrap_or(Err(texts::DEADLINE)),
         };
         // Free the receive buffer before the handler waits, because its memory no longer counts
-        // toward `Limits::unfinished`.
+        // toward `TransportLimits::unfinished`.
         drop(messages);
         handle(handler, call, message, responder).await
     })
 }
 
 fn handle<S, Q, R, A>(
-    handler: impl FnOnce(Rc<S>, Call, Q) -> A,
-    call: Call,
+    handler: impl FnOnce(Rc<S>, ServerCall, Q) -> A,
+    call: ServerCall,
     message: Result<Option<Bytes>, Refused>,
     mut responder: Responder<S>,
-) -> Answer
+) -> AnswerFuture
 where
     S: Admit,
     Q: Message + Default,
@@ -107,7 +107,7 @@ impl<S: Admit> Responder<S> {
     /// Decodes the request and runs the admission hook.
     fn admit<Q: Message + Default>(
         &mut self,
-        call: &Call,
+        call: &ServerCall,
         message: Result<Option<Bytes>, Refused>,
     ) -> Result<Q, Refused> {
         let bytes = message?.ok_or_else(|| Refused::unknown("EOF"))?;
@@ -120,7 +120,7 @@ impl<S: Admit> Responder<S> {
         Ok(request)
     }
 
-    fn finish(self, reply: Result<ReplyFrame, Refused>) -> Response<Body> {
+    fn finish(self, reply: Result<ReplyFrame, Refused>) -> Response<ResponseBody> {
         let Self { mut tracker, observed, content_type, gzip, .. } = self;
         let reply =
             reply.and_then(|frame| frame::check_reply_size(frame.message_len()).map(|()| frame));

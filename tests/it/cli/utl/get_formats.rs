@@ -7,7 +7,7 @@ use etcdkit::mvcc::Revision;
 use etcdkit::pb::etcdserverpb::request_op::Request;
 use etcdkit::pb::etcdserverpb::{InternalRaftRequest, PutRequest, RequestOp, TxnRequest};
 use etcdkit::pb::mvccpb::KeyValue;
-use etcdkit::testing::bolt::Bulk;
+use etcdkit::testing::bolt::BulkBuilder;
 use etcdkit::wal::{Entry, EntryKind};
 use prost::Message;
 
@@ -22,7 +22,7 @@ const SECRET: &str =
 fn sandbox() -> OfflineSandbox {
     let sandbox = OfflineSandbox::new();
     let file = OnDisk::default().open(&sandbox.path("db"), Open::New(0o600)).unwrap();
-    let mut bulk = Bulk::new(file, 4096);
+    let mut bulk = BulkBuilder::new(file, 4096);
     bulk.bucket(b"key", 0).unwrap();
     let pairs = [("binary", BINARY), ("text", b"green"), (SECRET_KEY, SECRET.as_bytes())];
     for (revision, (key, value)) in (2..).zip(pairs) {

@@ -6,7 +6,7 @@ use std::os::unix::ffi::OsStrExt as _;
 use std::path::Path;
 
 use etcdkit::disk::{OnDisk, Open, Storage as _};
-use etcdkit::testing::bolt::Bulk;
+use etcdkit::testing::bolt::BulkBuilder;
 use rustix::fs::{FlockOperation, flock};
 
 use crate::support::files::copy_dir;
@@ -257,7 +257,7 @@ fn copy_of_a_locked_database_goes_to_tmpdir() {
 /// Writes a database with several hundred leaves.
 fn large(path: &Path) {
     let file = OnDisk::default().open(path, Open::New(0o600)).unwrap();
-    let mut bulk = Bulk::new(file, 4096);
+    let mut bulk = BulkBuilder::new(file, 4096);
     bulk.bucket(b"key", 0).unwrap();
     for row in 0..4000u32 {
         bulk.put(&row.to_be_bytes(), &[7; 300]).unwrap();

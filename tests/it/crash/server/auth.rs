@@ -12,7 +12,7 @@ use etcdkit::pb::etcdserverpb::*;
 use etcdkit::schema::{Bucket, Row};
 use etcdkit::testing::disk::simulator::{Random, Simulator, each_seed};
 use etcdkit::testing::pb::write::Release;
-use etcdkit::testing::server::{Error, Parts, Proposal, start};
+use etcdkit::testing::server::{Error, ServerParts, WriteProposal, start};
 use etcdkit::testing::store::each_row;
 
 /// The users `root` and `app`, each with a role of its own name.
@@ -28,7 +28,7 @@ struct Model {
 }
 
 impl Model {
-    fn read(parts: &mut Parts) -> Result<Self, Error> {
+    fn read(parts: &mut ServerParts) -> Result<Self, Error> {
         parts.commit()?;
         let view = parts.applier.writer().shared().view();
         let mut found = Self { key_revision: view.revision(), ..Self::default() };
@@ -151,7 +151,7 @@ fn run(
                 let batch = (0..=random.below(5)).map(|_| {
                     let request = model.next_request(random);
                     possible.push(model.clone());
-                    Proposal::from_raw(request, release).unwrap()
+                    WriteProposal::from_raw(request, release).unwrap()
                 });
                 parts.step(batch.collect(), Instant::now())?;
             }

@@ -5,11 +5,11 @@ use std::path::Path;
 use crate::base::diagnostic::Diagnostic;
 use crate::client::{self, Endpoint};
 use crate::cmd::ctl::findings::{Consent, Findings};
-use crate::cmd::ctl::session::Session;
+use crate::cmd::ctl::session::CtlSession;
 use crate::cmd::output::{warn, write_note};
 use crate::cmd::{Error, Exit};
 use crate::keys::key_file::seed::{PasswordReader, Seed};
-use crate::ops::auth::{AdminLogin, Change, find_admin_login, is_auth_enabled};
+use crate::ops::auth::{AdminLogin, AuthStep, find_admin_login, is_auth_enabled};
 use crate::pb::errors;
 use crate::pb::etcdserverpb::{AuthUserGetRequest, MemberListRequest};
 use crate::store::auth::ROOT;
@@ -20,7 +20,7 @@ pub(super) const WRONG_PASSWORD_HINT: &str =
     "log in with the right password, or set a new one first with `user passwd`";
 
 /// Returns the login after `auth enable`, or `None` if it is unknown or the command changes nothing.
-pub(super) async fn predict(session: &Session) -> Result<Option<AdminLogin>, Error> {
+pub(super) async fn predict(session: &CtlSession) -> Result<Option<AdminLogin>, Error> {
     let client = session.client_with_timeout();
     if !session.behavior.warns || client.check_writable("AuthEnable").is_err() {
         return Ok(None);
@@ -39,7 +39,7 @@ pub(super) async fn predict(session: &Session) -> Result<Option<AdminLogin>, Err
     }
     let file = Seed::default();
     let reader = PasswordReader::new(Path::new(""), None);
-    let changes = [Change::GrantRole { user: ROOT, role: ROOT }];
+    let changes = [AuthStep::GrantRole { user: ROOT, role: ROOT }];
     let login = find_admin_login(&file, &changes, &reader, &client);
     match tokio::time::timeout(session.timeout(), login).await {
         Ok(Ok(login)) => return Ok(Some(login)),
@@ -50,7 +50,7 @@ pub(super) async fn predict(session: &Session) -> Result<Option<AdminLogin>, Err
 }
 
 /// Refuses an `auth enable` that would lock the administrators out.
-pub(super) fn approve(login: AdminLogin, force: bool, session: &Session) -> Result<(), Error> {
+pub(super) fn approve(login: AdminLogin, force: bool, session: &CtlSession) -> Result<(), Error> {
     const FORCE: &str = "to go on anyway, pass --force";
     let mut findings = Findings::default();
     match login {
@@ -79,7 +79,7 @@ pub(super) fn approve(login: AdminLogin, force: bool, session: &Session) -> Resu
 }
 
 /// Returns `false` only if neither this client nor any member's client URL is known to use TLS.
-async fn may_use_tls(session: &Session) -> bool {
+async fn may_use_tls(session: &CtlSession) -> bool {
     let client = session.client_with_timeout();
     let Ok(list) = client.member_list(MemberListRequest::default()).await else { return true };
     let advertised = list.members.iter().flat_map(|member| &member.client_ur_ls);
@@ -89,7 +89,7 @@ async fn may_use_tls(session: &Session) -> bool {
 }
 
 /// Tests a certificate after authentication was enabled. Fails if nobody is known to have access.
-pub(super) fn confirm(login: AdminLogin, session: &Session) -> Result<(), Diagnostic> {
+pub(super) fn confirm(login: AdminLogin, session: &CtlSession) -> Result<(), Diagnostic> {
     let AdminLogin::Certificate { has_stored_password } = login else { return Ok(()) };
     let problem = match session.block_on(session.client_with_timeout().try_admin_certificate()) {
         Ok(()) => return Ok(()),

@@ -8,19 +8,19 @@ use std::time::Duration;
 
 use super::admin_login::{self, NO_PASSWORD, WRONG_PASSWORD, WRONG_PASSWORD_HINT};
 use super::read_cluster;
-use super::report::{Report, describe};
+use super::report::{AuthPlanReport, describe};
 use crate::base::diagnostic::Diagnostic;
 use crate::cmd::analysis::count;
 use crate::cmd::ctl::args::Stop;
 use crate::cmd::ctl::confirm::{can_ask, cluster_name, confirm};
-use crate::cmd::ctl::session::{Context, Session};
+use crate::cmd::ctl::session::{CtlContext, CtlSession};
 use crate::cmd::output::{warn, write_note, write_stderr_line};
 use crate::cmd::{Error, Exit, Progress, config};
 use crate::format::input::decompress;
 use crate::keys::key_file::export::ReadError;
 use crate::keys::key_file::seed::{self, Accounts, KeyFile, PasswordReader, Seed};
 use crate::ops::auth::{
-    AdminLogin, Change, Options, PasswordError, Passwords, find_admin_login,
+    AdminLogin, AuthPlanOptions, AuthStep, PasswordError, UserPasswords, find_admin_login,
     find_rejected_passwords, find_unwanted_passwords, plan,
 };
 use crate::store::auth::ROOT;
@@ -52,7 +52,7 @@ pub(crate) struct ApplyArgs {
     args: Vec<OsString>,
 }
 
-pub(super) fn run(args: &ApplyArgs, context: &mut Context) -> Result<(), Error> {
+pub(super) fn run(args: &ApplyArgs, context: &mut CtlContext) -> Result<(), Error> {
     let [path] = &args.args[..] else {
         return Err(Error::usage("auth apply takes one file, or - for stdin"));
     };
@@ -68,7 +68,7 @@ pub(super) fn run(args: &ApplyArgs, context: &mut Context) -> Result<(), Error> 
 }
 
 /// Returns the number of differences. `path` is `None` for stdin.
-fn apply(args: &ApplyArgs, path: Option<&OsStr>, context: &mut Context) -> Result<usize, Error> {
+fn apply(args: &ApplyArgs, path: Option<&OsStr>, context: &mut CtlContext) -> Result<usize, Error> {
     let session = context.connect()?;
     let format = session.output.format;
     let name = path.map_or(Path::new("stdin"), Path::new);
@@ -76,17 +76,18 @@ fn apply(args: &ApplyArgs, path: Option<&OsStr>, context: &mut Context) -> Resul
     let cluster = read_cluster(&session)?;
     let passwords = read_passwords(args, name, &file, &cluster, &session)?;
     let caller = session.client.user_name();
-    let options = Options { prune: args.prune, caller: caller.as_deref(), passwords: &passwords };
+    let options =
+        AuthPlanOptions { prune: args.prune, caller: caller.as_deref(), passwords: &passwords };
     let changes = plan(&file, &cluster, &options).map_err(|error| rejected(name, &error))?;
     let unwanted_passwords = check_no_password(args, name, &file, &cluster, &session)?;
     let rejected_passwords = check_passwords(args, name, &file, &cluster, &session)?;
-    let needs_login = changes.contains(&Change::EnableAuth) && !args.exit_code;
+    let needs_login = changes.contains(&AuthStep::EnableAuth) && !args.exit_code;
     let login =
         if needs_login { Some(check_login(name, &file, &changes, &session)?) } else { None };
     note_ignored_input(&file);
     note_auth_state(&file, &cluster, &changes, &context.program());
 
-    let mut report = Report {
+    let mut report = AuthPlanReport {
         changes: &changes,
         unwanted_passwords,
         rejected_passwords,
@@ -150,10 +151,10 @@ fn read_passwords<'a>(
     name: &Path,
     file: &'a Seed,
     cluster: &Accounts,
-    session: &Session,
-) -> Result<Passwords<'a>, Error> {
+    session: &CtlSession,
+) -> Result<UserPasswords<'a>, Error> {
     let reader = PasswordReader::new(name, Some(config::variable));
-    let mut passwords = Passwords::default();
+    let mut passwords = UserPasswords::default();
     // A missing user is drift whatever its password is, so that check needs no secrets.
     if !args.exit_code {
         passwords.add_new(file, cluster, &reader).map_err(|error| rejected(name, &error))?;
@@ -187,7 +188,7 @@ fn note_ignored_input(file: &Seed) {
     }
 }
 
-fn note_auth_state(file: &Seed, cluster: &Accounts, changes: &[Change<'_>], program: &str) {
+fn note_auth_state(file: &Seed, cluster: &Accounts, changes: &[AuthStep<'_>], program: &str) {
     if cluster.auth_enabled {
         if file.explicit_auth() == Some(false) {
             write_stderr_line(
@@ -197,13 +198,13 @@ fn note_auth_state(file: &Seed, cluster: &Accounts, changes: &[Change<'_>], prog
         }
         return;
     }
-    if changes.iter().any(|change| matches!(change, Change::SetPassword { .. })) {
+    if changes.iter().any(|change| matches!(change, AuthStep::SetPassword { .. })) {
         write_note(
             "passwords cannot be checked while authentication is off, and etcd ignores a \
              password for a user who was created without one",
         );
     }
-    if !changes.contains(&Change::EnableAuth) {
+    if !changes.contains(&AuthStep::EnableAuth) {
         write_note("authentication stays off; to turn it on, set `auth: true`");
     }
 }
@@ -214,7 +215,7 @@ fn check_passwords(
     name: &Path,
     file: &Seed,
     cluster: &Accounts,
-    session: &Session,
+    session: &CtlSession,
 ) -> Result<usize, Error> {
     // etcd rejects every login while authentication is off.
     if args.update_passwords.is_some() || !cluster.auth_enabled {
@@ -236,7 +237,7 @@ fn check_no_password(
     name: &Path,
     file: &Seed,
     cluster: &Accounts,
-    session: &Session,
+    session: &CtlSession,
 ) -> Result<usize, Error> {
     let client = session.client_with_timeout();
     let must_match = args.update_passwords == Some(true) && cluster.auth_enabled;
@@ -259,8 +260,8 @@ fn check_no_password(
 fn check_login(
     name: &Path,
     file: &Seed,
-    changes: &[Change<'_>],
-    session: &Session,
+    changes: &[AuthStep<'_>],
+    session: &CtlSession,
 ) -> Result<AdminLogin, Error> {
     let progress = Progress::start(session.mode, "checking passwords");
     let reader = PasswordReader::new(name, Some(config::variable));
@@ -291,7 +292,7 @@ fn check_login(
     Ok(login)
 }
 
-fn ask(name: &Path, changes: &[Change<'_>], session: &Session) -> Result<(), Error> {
+fn ask(name: &Path, changes: &[AuthStep<'_>], session: &CtlSession) -> Result<(), Error> {
     let list = changes.iter().map(describe).collect::<Vec<_>>().join("\n  ");
     let total = count(changes.len() as u64, "change");
     let cluster = cluster_name(session);
@@ -303,9 +304,9 @@ fn ask(name: &Path, changes: &[Change<'_>], session: &Session) -> Result<(), Err
 
 /// Makes the calls in order, until one fails or a signal arrives. `applied` counts the successes.
 fn send(
-    changes: &[Change<'_>],
-    passwords: &Passwords<'_>,
-    session: &Session,
+    changes: &[AuthStep<'_>],
+    passwords: &UserPasswords<'_>,
+    session: &CtlSession,
     applied: &mut usize,
 ) -> Result<(), Error> {
     let client = session.client_with_timeout();
@@ -326,15 +327,19 @@ fn send(
 }
 
 /// Adds to an error how far the plan got, and how to finish it.
-fn unfinished(error: Error, changes: &[Change<'_>], applied: usize) -> Error {
+fn unfinished(error: Error, changes: &[AuthStep<'_>], applied: usize) -> Error {
     let total = count(changes.len() as u64, "change");
     let next = describe(&changes[applied]);
     let note = format!("applied {applied} of {total}; the next one is not confirmed: {next}");
     let risk = "some users may have extra access until the command runs again";
     // If the unconfirmed change was applied, the caller's login may no longer work.
     let login = match changes[applied] {
-        Change::EnableAuth => "; if authentication is now on, log in as a user with the root role",
-        Change::SetPassword { .. } => "; if your own password has changed, log in with the new one",
+        AuthStep::EnableAuth => {
+            "; if authentication is now on, log in as a user with the root role"
+        }
+        AuthStep::SetPassword { .. } => {
+            "; if your own password has changed, log in with the new one"
+        }
         _ => "",
     };
     let hint = format!("to finish, run the command again{login}");

@@ -6,15 +6,15 @@ use serde_json::{Value, json};
 
 use crate::cmd::Error;
 use crate::cmd::analysis::{SummaryFormat, count, escape};
-use crate::cmd::output::Format;
+use crate::cmd::output::OutputFormat;
 use crate::cmd::output::permission::describe_keys;
 use crate::keys::analysis::json::member;
-use crate::ops::auth::Change;
+use crate::ops::auth::AuthStep;
 use crate::pb::authpb::Permission;
 
-pub(super) struct Report<'a> {
+pub(super) struct AuthPlanReport<'a> {
     /// The changes that were applied, or that a dry run found.
-    pub(super) changes: &'a [Change<'a>],
+    pub(super) changes: &'a [AuthStep<'a>],
     /// The number of users who have a password despite `no-password: true`.
     pub(super) unwanted_passwords: usize,
     /// The number of users who cannot log in with their password in the file.
@@ -26,10 +26,10 @@ pub(super) struct Report<'a> {
     pub(super) is_listed: bool,
 }
 
-impl Report<'_> {
-    pub(super) fn write(&self, format: Format, out: &mut dyn Write) -> Result<(), Error> {
+impl AuthPlanReport<'_> {
+    pub(super) fn write(&self, format: OutputFormat, out: &mut dyn Write) -> Result<(), Error> {
         let changes: Vec<_> = self.changes.iter().map(to_json).collect();
-        if format == Format::Ndjson {
+        if format == OutputFormat::Ndjson {
             changes.iter().try_for_each(|change| writeln!(out, "{change}"))?;
         } else {
             let mut report =
@@ -69,7 +69,7 @@ impl Report<'_> {
 }
 
 /// Formats a change as one line, with the markers of `import`.
-pub(super) fn describe(change: &Change<'_>) -> String {
+pub(super) fn describe(change: &AuthStep<'_>) -> String {
     let name = |name: &str| escape(name.as_bytes());
     let of_role = |marker, role: &str, permission: &Permission, temporary| {
         let keys = describe_keys(permission, escape);
@@ -77,47 +77,49 @@ pub(super) fn describe(change: &Change<'_>) -> String {
         format!("{marker} role {}: {} {keys}{suffix}", name(role), access(permission))
     };
     match change {
-        Change::AddRole { role } => format!("+ role {}", name(role)),
-        Change::DeleteRole { role } => format!("- role {}", name(role)),
-        Change::GrantPermission { role, permission, temporary } => {
+        AuthStep::AddRole { role } => format!("+ role {}", name(role)),
+        AuthStep::DeleteRole { role } => format!("- role {}", name(role)),
+        AuthStep::GrantPermission { role, permission, temporary } => {
             of_role('+', role, permission, *temporary)
         }
-        Change::UpdatePermission { role, permission } => of_role('~', role, permission, false),
-        Change::RevokePermission { role, permission, temporary } => {
+        AuthStep::UpdatePermission { role, permission } => of_role('~', role, permission, false),
+        AuthStep::RevokePermission { role, permission, temporary } => {
             of_role('-', role, permission, *temporary)
         }
-        Change::AddUser { user } => format!("+ user {}", name(user)),
-        Change::DeleteUser { user } => format!("- user {}", name(user)),
-        Change::SetPassword { user } => format!("~ user {}: password", name(user)),
-        Change::GrantRole { user, role } => format!("+ user {}: role {}", name(user), name(role)),
-        Change::RevokeRole { user, role } => format!("- user {}: role {}", name(user), name(role)),
-        Change::EnableAuth => "~ auth: enabled".to_owned(),
+        AuthStep::AddUser { user } => format!("+ user {}", name(user)),
+        AuthStep::DeleteUser { user } => format!("- user {}", name(user)),
+        AuthStep::SetPassword { user } => format!("~ user {}: password", name(user)),
+        AuthStep::GrantRole { user, role } => format!("+ user {}: role {}", name(user), name(role)),
+        AuthStep::RevokeRole { user, role } => {
+            format!("- user {}: role {}", name(user), name(role))
+        }
+        AuthStep::EnableAuth => "~ auth: enabled".to_owned(),
     }
 }
 
-fn to_json(change: &Change<'_>) -> Value {
+fn to_json(change: &AuthStep<'_>) -> Value {
     match change {
-        Change::AddRole { role } => json!({"change": "add_role", "role": role}),
-        Change::DeleteRole { role } => json!({"change": "delete_role", "role": role}),
-        Change::GrantPermission { role, permission, temporary } => {
+        AuthStep::AddRole { role } => json!({"change": "add_role", "role": role}),
+        AuthStep::DeleteRole { role } => json!({"change": "delete_role", "role": role}),
+        AuthStep::GrantPermission { role, permission, temporary } => {
             permission_change_json("grant_permission", role, permission, *temporary)
         }
-        Change::UpdatePermission { role, permission } => {
+        AuthStep::UpdatePermission { role, permission } => {
             permission_change_json("update_permission", role, permission, false)
         }
-        Change::RevokePermission { role, permission, temporary } => {
+        AuthStep::RevokePermission { role, permission, temporary } => {
             permission_change_json("revoke_permission", role, permission, *temporary)
         }
-        Change::AddUser { user } => json!({"change": "add_user", "user": user}),
-        Change::DeleteUser { user } => json!({"change": "delete_user", "user": user}),
-        Change::SetPassword { user } => json!({"change": "set_password", "user": user}),
-        Change::GrantRole { user, role } => {
+        AuthStep::AddUser { user } => json!({"change": "add_user", "user": user}),
+        AuthStep::DeleteUser { user } => json!({"change": "delete_user", "user": user}),
+        AuthStep::SetPassword { user } => json!({"change": "set_password", "user": user}),
+        AuthStep::GrantRole { user, role } => {
             json!({"change": "grant_role", "user": user, "role": role})
         }
-        Change::RevokeRole { user, role } => {
+        AuthStep::RevokeRole { user, role } => {
             json!({"change": "revoke_role", "user": user, "role": role})
         }
-        Change::EnableAuth => json!({"change": "enable_auth"}),
+        AuthStep::EnableAuth => json!({"change": "enable_auth"}),
     }
 }
 

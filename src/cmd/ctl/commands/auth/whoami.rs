@@ -8,16 +8,16 @@ use crate::client::Identity;
 use crate::cmd::Error;
 use crate::cmd::analysis::{SummaryFormat, escape};
 use crate::cmd::ctl::confirm::cluster_name;
-use crate::cmd::ctl::session::{Context, Session};
+use crate::cmd::ctl::session::{CtlContext, CtlSession};
 use crate::cmd::output::permission::describe_keys;
 use crate::cmd::output::{single_line, table};
 use crate::keys::key_file::seed::{access_by_range, permissions_json};
-use crate::ops::auth::Caller;
+use crate::ops::auth::CallerRights;
 
-pub(super) fn run(context: &mut Context) -> Result<(), Error> {
+pub(super) fn run(context: &mut CtlContext) -> Result<(), Error> {
     let session = context.connect()?;
     let client = session.client_with_timeout();
-    let caller = session.run(Caller::read(&client))?;
+    let caller = session.run(CallerRights::read(&client))?;
     let login = if caller.auth_enabled {
         match &client.config().identity {
             Identity::Token(_) => "token",
@@ -47,9 +47,9 @@ pub(super) fn run(context: &mut Context) -> Result<(), Error> {
 }
 
 fn write_text(
-    caller: &Caller,
+    caller: &CallerRights,
     login: &str,
-    session: &Session,
+    session: &CtlSession,
     out: &mut dyn Write,
 ) -> io::Result<()> {
     let id = caller.cluster_id.map(|id| format!("{id:x} at ")).unwrap_or_default();

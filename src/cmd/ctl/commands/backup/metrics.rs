@@ -1,19 +1,23 @@
 //! Writes a recorder's report in the Prometheus text format.
 
-use crate::backup::record::{Failure, Report, Role};
+use crate::backup::record::{FailedPart, RecorderReport, RecorderRole};
 use crate::server::MetricsText;
 
 const PREFIX: &str = "etcdkit_backup_";
 
-pub(super) fn render(report: &Report) -> String {
+pub(super) fn render(report: &RecorderReport) -> String {
     let mut text = MetricsText(String::new());
     let mut gauge = |name: &str, help: &str, value: &dyn std::fmt::Display| {
         text.gauge(&format!("{PREFIX}{name}"), help, value);
     };
     let flag = u8::from;
     gauge("healthy", "Whether /health succeeds.", &flag(report.problems.is_empty()));
-    gauge("active", "Whether this recorder writes.", &flag(report.role == Role::Active));
-    gauge("standby", "Whether another recorder writes.", &flag(report.role == Role::Standby));
+    gauge("active", "Whether this recorder writes.", &flag(report.role == RecorderRole::Active));
+    gauge(
+        "standby",
+        "Whether another recorder writes.",
+        &flag(report.role == RecorderRole::Standby),
+    );
     let interval = report.interval.as_secs_f64();
     gauge("interval_seconds", "The longest time between two uploads.", &interval);
     if let Some(stored) = &report.stored {
@@ -52,12 +56,12 @@ pub(super) fn render(report: &Report) -> String {
     }
     let name = format!("{PREFIX}failures_total");
     text.head(&name, "counter", "The failed attempts since this process started.");
-    for part in Failure::ALL {
+    for part in FailedPart::ALL {
         let label = match part {
-            Failure::Cluster => "cluster",
-            Failure::Storage => "storage",
-            Failure::Snapshot => "snapshot",
-            Failure::Prune => "prune",
+            FailedPart::Cluster => "cluster",
+            FailedPart::Storage => "storage",
+            FailedPart::Snapshot => "snapshot",
+            FailedPart::Prune => "prune",
         };
         text.sample(&name, &[("part", label)], report.failures[part as usize]);
     }

@@ -16,7 +16,7 @@ use tokio::net::{TcpListener, TcpStream};
 use tokio::time::{sleep, timeout};
 
 use super::metrics;
-use crate::backup::record::{Recorder, Report};
+use crate::backup::record::{BackupRecorder, RecorderReport};
 use crate::cmd::{Error, systemd};
 
 /// Further connections wait in the kernel's queue.
@@ -43,15 +43,15 @@ pub(super) async fn bind(address: &str) -> Result<TcpListener, Error> {
 }
 
 /// Reports on `recorder` until the future is dropped.
-pub(super) async fn run(recorder: &Recorder, listeners: Vec<TcpListener>) -> Infallible {
+pub(super) async fn run(recorder: &BackupRecorder, listeners: Vec<TcpListener>) -> Infallible {
     let servers = join_all(listeners.iter().map(|listener| serve(recorder, listener)));
     tokio::join!(servers, feed_watchdog(recorder));
     pending().await
 }
 
-async fn feed_watchdog(recorder: &Recorder) {
+async fn feed_watchdog(recorder: &BackupRecorder) {
     // A lost notification ends in a restart, which the supervisor logs.
-    while let Report { is_ready: false, is_alive, .. } = recorder.report() {
+    while let RecorderReport { is_ready: false, is_alive, .. } = recorder.report() {
         // The replay of a long chain can outlast the start timeout.
         if is_alive {
             let _ = systemd::notify("EXTEND_TIMEOUT_USEC=60000000");
@@ -68,12 +68,12 @@ async fn feed_watchdog(recorder: &Recorder) {
     }
 }
 
-async fn serve(recorder: &Recorder, listener: &TcpListener) {
+async fn serve(recorder: &BackupRecorder, listener: &TcpListener) {
     let connections = stream::repeat(()).then(|()| listener.accept());
     connections.for_each_concurrent(MAX_CONNECTIONS, |accepted| handle(recorder, accepted)).await;
 }
 
-async fn handle(recorder: &Recorder, accepted: io::Result<(TcpStream, SocketAddr)>) {
+async fn handle(recorder: &BackupRecorder, accepted: io::Result<(TcpStream, SocketAddr)>) {
     let Ok((socket, _)) = accepted else { return sleep(ACCEPT_RETRY_DELAY).await };
     let service =
         service_fn(|request| async move { Ok::<_, Infallible>(respond(recorder, &request)) });
@@ -83,7 +83,7 @@ async fn handle(recorder: &Recorder, accepted: io::Result<(TcpStream, SocketAddr
     let _ = timeout(REQUEST_TIMEOUT, connection).await;
 }
 
-fn respond<B>(recorder: &Recorder, request: &Request<B>) -> Response<String> {
+fn respond<B>(recorder: &BackupRecorder, request: &Request<B>) -> Response<String> {
     const TEXT: &str = "text/plain; version=0.0.4; charset=utf-8";
     let report = recorder.report();
     let verdict = |is_ok| if is_ok { StatusCode::OK } else { StatusCode::SERVICE_UNAVAILABLE };
@@ -104,13 +104,13 @@ fn respond<B>(recorder: &Recorder, request: &Request<B>) -> Response<String> {
     response.body(body).expect("the header is valid")
 }
 
-fn health(report: &Report) -> String {
+fn health(report: &RecorderReport) -> String {
     #[derive(serde::Serialize)]
     struct Health<'a> {
         /// A string, as in etcd's `/health`.
         health: String,
         #[serde(flatten)]
-        report: &'a Report,
+        report: &'a RecorderReport,
     }
     let health = Health { health: report.problems.is_empty().to_string(), report };
     serde_json::to_string(&health).expect("a report has only plain values") + "\n"

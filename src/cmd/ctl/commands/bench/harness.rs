@@ -10,13 +10,13 @@ use super::report::{Load, Loads};
 use crate::base::go::flags::GoDuration;
 use crate::client::{self, Client};
 use crate::cmd::Error;
-use crate::cmd::ctl::load::{Samples, Turns, drive, locally, raise_open_file_limit};
-use crate::cmd::ctl::session::{Context, Session, diagnose_no_leader};
+use crate::cmd::ctl::load::{RequestSchedule, Samples, drive, locally, raise_open_file_limit};
+use crate::cmd::ctl::session::{CtlContext, CtlSession, diagnose_no_leader};
 use crate::cmd::output::write_note;
 
 /// The clients of a benchmark and their session.
 pub(super) struct Harness {
-    pub(super) session: Session,
+    pub(super) session: CtlSession,
     pub(super) clients: Vec<Client>,
     pub(super) connections: usize,
     began: Instant,
@@ -25,7 +25,7 @@ pub(super) struct Harness {
 
 impl Harness {
     /// Spreads the connections over the endpoints, and the clients over the connections.
-    pub(super) fn connect(shared: &Shared, context: &mut Context) -> Result<Self, Error> {
+    pub(super) fn connect(shared: &Shared, context: &mut CtlContext) -> Result<Self, Error> {
         if shared.clients == 0 || shared.conns == 0 {
             return Err(Error::usage("--clients and --conns must be at least 1"));
         }
@@ -51,7 +51,7 @@ impl Harness {
     }
 
     /// Sends the requests and returns their measurements.
-    pub(super) async fn drive<F>(&self, turns: Turns, total: u64, request: F) -> Samples
+    pub(super) async fn drive<F>(&self, turns: RequestSchedule, total: u64, request: F) -> Samples
     where
         F: AsyncFn(&Client, u64) -> Result<(), client::Error> + 'static,
     {
@@ -65,7 +65,7 @@ impl Harness {
     /// Runs `work` and shows progress on a terminal. Ctrl-C stops new requests.
     pub(super) async fn supervise(
         &self,
-        turns: &Turns,
+        turns: &RequestSchedule,
         total: u64,
         samples: &RefCell<Samples>,
         work: impl Future<Output = ()>,
@@ -120,7 +120,7 @@ impl Harness {
         &self,
         shared: &Shared,
         loads: Vec<Load>,
-        context: &mut Context,
+        context: &mut CtlContext,
     ) -> Result<(), Error> {
         let failed =
             loads.iter().any(|load| load.samples.requests == 0 && !load.samples.errors.is_empty());
@@ -155,14 +155,14 @@ pub(super) fn run_single<F>(
     name: &str,
     shared: &Shared,
     (total, rate): (u64, u64),
-    context: &mut Context,
+    context: &mut CtlContext,
     request: F,
 ) -> Result<(), Error>
 where
     F: AsyncFn(&Client, u64) -> Result<(), client::Error> + 'static,
 {
     let harness = Harness::connect(shared, context)?;
-    let turns = Turns::new(total, rate);
+    let turns = RequestSchedule::new(total, rate);
     let samples = harness.session.block_on(locally(harness.drive(turns, total, request)));
     let load = harness.load(name, samples);
     harness.show(shared, vec![load], context)

@@ -3,10 +3,10 @@
 use std::cell::RefCell;
 use std::rc::Rc;
 
-use super::{Harness, Shared, Turns, locally};
+use super::{Harness, RequestSchedule, Shared, locally};
 use crate::client::{self, Client, Code, KeepAliveError, Outcome, Status};
 use crate::cmd::Error;
-use crate::cmd::ctl::session::Context;
+use crate::cmd::ctl::session::CtlContext;
 use crate::pb::etcdserverpb::{LeaseGrantRequest, LeaseRevokeRequest};
 
 /// The TTL in seconds. It is long enough that no lease expires between renewals.
@@ -24,7 +24,7 @@ pub(crate) struct LeaseArgs {
     pub rate: u64,
 }
 
-pub(super) fn run(args: &LeaseArgs, context: &mut Context) -> Result<(), Error> {
+pub(super) fn run(args: &LeaseArgs, context: &mut CtlContext) -> Result<(), Error> {
     let harness = Harness::connect(&args.shared, context)?;
     let session = &harness.session;
     session
@@ -42,7 +42,7 @@ pub(super) fn run(args: &LeaseArgs, context: &mut Context) -> Result<(), Error> 
                 free.borrow_mut().push(lease);
                 kept.map(|_| ()).map_err(error_of)
             };
-            let turns = Turns::new(args.total, args.rate);
+            let turns = RequestSchedule::new(args.total, args.rate);
             let samples = harness.drive(turns, args.total, load).await;
             for id in leases {
                 let request = LeaseRevokeRequest { id };

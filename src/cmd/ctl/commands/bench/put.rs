@@ -3,11 +3,11 @@
 use std::time::Duration;
 
 use super::keys::{check, key, random};
-use super::{Harness, Shared, Turns, locally};
+use super::{Harness, RequestSchedule, Shared, locally};
 use crate::base::go::flags::GoDuration;
 use crate::client::Client;
 use crate::cmd::Error;
-use crate::cmd::ctl::session::Context;
+use crate::cmd::ctl::session::CtlContext;
 use crate::cmd::output::humanize;
 use crate::pb::etcdserverpb::{CompactionRequest, HashKvRequest, PutRequest, RangeRequest};
 
@@ -44,7 +44,7 @@ pub(crate) struct PutArgs {
     pub check_hashkv: bool,
 }
 
-pub(super) fn run(args: &PutArgs, context: &mut Context) -> Result<(), Error> {
+pub(super) fn run(args: &PutArgs, context: &mut CtlContext) -> Result<(), Error> {
     let size = check(args.key_size, args.key_space_size)?;
     let value = random(args.val_size);
     let space = args.key_space_size;
@@ -56,7 +56,7 @@ pub(super) fn run(args: &PutArgs, context: &mut Context) -> Result<(), Error> {
         client.put(PutRequest { key, value, ..Default::default() }).await.map(|_| ())
     };
     let harness = Harness::connect(&args.shared, context)?;
-    let turns = Turns::new(args.total, args.rate);
+    let turns = RequestSchedule::new(args.total, args.rate);
     let every = args.compact_interval.wait();
     let samples = harness.session.block_on(locally(async {
         let load = harness.drive(turns, args.total, request);
@@ -94,7 +94,7 @@ async fn compact(harness: &Harness, every: Duration, delta: i64) -> Error {
 }
 
 /// Prints the first endpoint's hash, the time taken to compute it, and the database size.
-fn hash(harness: &Harness, context: &mut Context) -> Result<(), Error> {
+fn hash(harness: &Harness, context: &mut CtlContext) -> Result<(), Error> {
     use std::io::Write;
     let endpoint = harness.session.client.endpoints().swap_remove(0);
     let client = harness.session.client.at(&endpoint);
@@ -110,7 +110,7 @@ fn hash(harness: &Harness, context: &mut Context) -> Result<(), Error> {
         hash.hash
     );
     match harness.session.output.format {
-        crate::cmd::output::Format::Simple => context.out.write_all(text.as_bytes())?,
+        crate::cmd::output::OutputFormat::Simple => context.out.write_all(text.as_bytes())?,
         _ => crate::cmd::output::write_stderr(&text),
     }
     Ok(())

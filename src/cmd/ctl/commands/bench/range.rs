@@ -8,7 +8,7 @@ use bytes::Bytes;
 use super::{Shared, run_single};
 use crate::client::{self, Client};
 use crate::cmd::Error;
-use crate::cmd::ctl::session::Context;
+use crate::cmd::ctl::session::CtlContext;
 use crate::cmd::output::permission::prefix_end;
 use crate::pb::etcdserverpb::RangeRequest;
 
@@ -59,7 +59,7 @@ pub(super) fn serializable(consistency: &str) -> Result<bool, Error> {
     }
 }
 
-pub(super) fn run(args: &RangeArgs, context: &mut Context) -> Result<(), Error> {
+pub(super) fn run(args: &RangeArgs, context: &mut CtlContext) -> Result<(), Error> {
     let bytes = |at: usize| args.args.get(at).map(|arg| Bytes::copy_from_slice(arg.as_bytes()));
     if args.args.len() > 2 || (args.args.is_empty() && !args.prefix) {
         return Err(Error::usage("bench range takes a key and an optional range end"));

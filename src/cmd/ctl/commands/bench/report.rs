@@ -276,9 +276,9 @@ mod tests {
     use std::time::Instant;
 
     use super::*;
-    use crate::cmd::output::Format;
+    use crate::cmd::output::OutputFormat;
 
-    fn output(format: Format) -> OutputOptions {
+    fn output(format: OutputFormat) -> OutputOptions {
         OutputOptions::of(format)
     }
 
@@ -298,7 +298,7 @@ mod tests {
     fn text_report_has_the_expected_layout() {
         let mut out = Vec::new();
         let loads = Loads { loads: vec![load()], sample: true, precise: false };
-        output(Format::Simple).show(&loads, &mut out).unwrap();
+        output(OutputFormat::Simple).show(&loads, &mut out).unwrap();
         let text = String::from_utf8(out).unwrap();
         for line in [
             "clients       10 on 2 connections",
@@ -315,7 +315,7 @@ mod tests {
     fn json_report_has_the_expected_fields() {
         let mut out = Vec::new();
         let loads = Loads { loads: vec![load()], sample: false, precise: false };
-        output(Format::Json).show(&loads, &mut out).unwrap();
+        output(OutputFormat::Json).show(&loads, &mut out).unwrap();
         let read: Value = serde_json::from_slice(&out).unwrap();
         let load = &read["loads"][0];
         assert_eq!(load["requests"], 100);

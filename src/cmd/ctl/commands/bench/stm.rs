@@ -8,11 +8,11 @@ use std::rc::Rc;
 use bytes::Bytes;
 
 use super::keys::{key, random};
-use super::{Harness, Shared, Turns, locally};
+use super::{Harness, RequestSchedule, Shared, locally};
 use crate::client::{self, Client, Isolation, Mutex, RecipeError, Session, Stm, transact};
 use crate::cmd::Error;
-use crate::cmd::ctl::session::Context;
-use crate::cmd::output::{Format, write_stderr};
+use crate::cmd::ctl::session::CtlContext;
+use crate::cmd::output::{OutputFormat, write_stderr};
 use crate::pb::v3lockpb::{LockRequest, UnlockRequest};
 
 /// The lock name that etcd's benchmark uses.
@@ -61,7 +61,7 @@ enum Locker {
     Server,
 }
 
-pub(super) fn run(args: &StmArgs, context: &mut Context) -> Result<(), Error> {
+pub(super) fn run(args: &StmArgs, context: &mut CtlContext) -> Result<(), Error> {
     if args.keys == 0 {
         return Err(Error::usage("expected positive --keys, got (0)"));
     }
@@ -133,7 +133,8 @@ pub(super) fn run(args: &StmArgs, context: &mut Context) -> Result<(), Error> {
             pool.borrow_mut().extend(session);
             result
         };
-        let samples = harness.drive(Turns::new(args.total, args.rate), args.total, load).await;
+        let samples =
+            harness.drive(RequestSchedule::new(args.total, args.rate), args.total, load).await;
         for session in free.take() {
             harness.session.run_async(session.close()).await?;
         }
@@ -145,7 +146,7 @@ pub(super) fn run(args: &StmArgs, context: &mut Context) -> Result<(), Error> {
     let conflicts = tries.get().saturating_sub(done);
     let text = format!("\nconflicts: {conflicts} transactions were retried\n");
     match harness.session.output.format {
-        Format::Simple => context.out.write_all(text.as_bytes())?,
+        OutputFormat::Simple => context.out.write_all(text.as_bytes())?,
         _ => write_stderr(&text),
     }
     Ok(())

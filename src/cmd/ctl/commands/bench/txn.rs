@@ -10,10 +10,10 @@ use bytes::Bytes;
 
 use super::keys::{check, key, random};
 use super::range::serializable;
-use super::{Harness, Samples, Shared, Turns, drive, locally, run_single};
+use super::{Harness, RequestSchedule, Samples, Shared, drive, locally, run_single};
 use crate::client::Client;
 use crate::cmd::Error;
-use crate::cmd::ctl::session::Context;
+use crate::cmd::ctl::session::CtlContext;
 use crate::pb::etcdserverpb::request_op::Request;
 use crate::pb::etcdserverpb::{PutRequest, RangeRequest, RequestOp, TxnRequest};
 
@@ -82,7 +82,7 @@ fn then(ops: impl IntoIterator<Item = Request>) -> TxnRequest {
     TxnRequest { success, ..Default::default() }
 }
 
-pub(super) fn run_put(args: &TxnPutArgs, context: &mut Context) -> Result<(), Error> {
+pub(super) fn run_put(args: &TxnPutArgs, context: &mut CtlContext) -> Result<(), Error> {
     let size = check(args.key_size, args.key_space_size)?;
     let ops = args.txn_ops;
     let space = args.key_space_size;
@@ -105,7 +105,7 @@ pub(super) fn run_put(args: &TxnPutArgs, context: &mut Context) -> Result<(), Er
     run_single("txn-put", &args.shared, (args.total, args.rate), context, load)
 }
 
-pub(super) fn run_mixed(args: &TxnMixedArgs, context: &mut Context) -> Result<(), Error> {
+pub(super) fn run_mixed(args: &TxnMixedArgs, context: &mut CtlContext) -> Result<(), Error> {
     let size = check(args.key_size, args.key_space_size)?;
     let ratio: f64 = match args.rw_ratio.parse() {
         Ok(ratio) if ratio >= 0.0 => ratio,
@@ -132,7 +132,7 @@ pub(super) fn run_mixed(args: &TxnMixedArgs, context: &mut Context) -> Result<()
     let value = random(args.val_size);
     let space = args.key_space_size;
     let harness = Harness::connect(&args.shared, context)?;
-    let turns = Rc::new(Turns::new(args.total, args.rate));
+    let turns = Rc::new(RequestSchedule::new(args.total, args.rate));
     let read_samples = Rc::new(RefCell::new(Samples::begin()));
     let write_samples = Rc::new(RefCell::new(Samples::begin()));
     let both = Rc::new(RefCell::new(Samples::begin()));

@@ -13,10 +13,10 @@ use bytes::{BufMut, Bytes, BytesMut};
 use tokio::task::JoinSet;
 
 use super::keys::{check, key, random};
-use super::{Harness, Samples, Shared, Turns, drive, locally};
+use super::{Harness, RequestSchedule, Samples, Shared, drive, locally};
 use crate::client::{self, Client, WatchError, Watcher};
 use crate::cmd::Error;
-use crate::cmd::ctl::session::Context;
+use crate::cmd::ctl::session::CtlContext;
 use crate::cmd::output::warn;
 use crate::pb::etcdserverpb::{PutRequest, RangeRequest, WatchCreateRequest};
 
@@ -190,7 +190,7 @@ fn to_client_error(error: WatchError) -> client::Error {
     }
 }
 
-pub(super) fn run(args: &WatchArgs, context: &mut Context) -> Result<(), Error> {
+pub(super) fn run(args: &WatchArgs, context: &mut CtlContext) -> Result<(), Error> {
     let size = check(args.key_size, args.key_space_size)?;
     if args.streams == 0 || args.watch_per_stream == 0 || args.watched_key_total == 0 {
         return Err(Error::usage(
@@ -211,7 +211,7 @@ pub(super) fn run(args: &WatchArgs, context: &mut Context) -> Result<(), Error> 
         // There is one worker per stream, and each creates part of the watches.
         let made = Rc::new(RefCell::new(Samples::begin()));
         let total = args.streams * per_stream;
-        let turns = Rc::new(Turns::new(total, 0));
+        let turns = Rc::new(RequestSchedule::new(total, 0));
         let make = async move |client: &Client, turn: u64| {
             let at = usize::try_from(turn % watched.len() as u64).unwrap_or(0);
             let key = watched[at].clone();
@@ -237,7 +237,7 @@ pub(super) fn run(args: &WatchArgs, context: &mut Context) -> Result<(), Error> 
             .map(|put| counts[usize::try_from(put % counts.len() as u64).unwrap_or(0)])
             .sum();
         let arrivals = Rc::new(Arrivals::new(0, false));
-        let puts = Turns::new(args.put_total, args.put_rate);
+        let puts = RequestSchedule::new(args.put_total, args.put_rate);
         put_all(&harness, &arrivals, watchers, puts, (expected, Bytes::new()), keys.clone())
             .await?;
         Ok::<_, Error>((made, arrivals))
@@ -257,7 +257,7 @@ async fn put_all(
     harness: &Harness,
     arrivals: &Rc<Arrivals>,
     watchers: Vec<Watcher>,
-    turns: Turns,
+    turns: RequestSchedule,
     (expected, rest): (u64, Bytes),
     keys: Rc<Vec<Bytes>>,
 ) -> Result<Samples, Error> {
@@ -302,7 +302,7 @@ async fn put_all(
     Ok(puts.replace(Samples::begin()))
 }
 
-pub(super) fn run_latency(args: &LatencyArgs, context: &mut Context) -> Result<(), Error> {
+pub(super) fn run_latency(args: &LatencyArgs, context: &mut CtlContext) -> Result<(), Error> {
     if args.streams == 0 || args.watchers_per_stream == 0 {
         return Err(Error::usage("--streams and --watchers-per-stream must be at least 1"));
     }
@@ -327,7 +327,7 @@ pub(super) fn run_latency(args: &LatencyArgs, context: &mut Context) -> Result<(
         }
         let arrivals = Rc::new(Arrivals::new(args.put_total, true));
         let expected = args.put_total * watchers.len() as u64;
-        let puts = Turns::new(args.put_total, args.put_rate);
+        let puts = RequestSchedule::new(args.put_total, args.put_rate);
         let shape = (expected, random(args.val_size - 16));
         let puts = put_all(&harness, &arrivals, watchers, puts, shape, Rc::new(vec![key])).await?;
         Ok::<_, Error>((puts, arrivals))

@@ -14,8 +14,8 @@ use super::{
 };
 use crate::base::go::flags::quoted;
 use crate::client::Client;
-use crate::cmd::ctl::load::{Bar, Samples, Turns, drive, locally};
-use crate::cmd::ctl::session::{Context, Rpc, Session};
+use crate::cmd::ctl::load::{Bar, RequestSchedule, Samples, drive, locally};
+use crate::cmd::ctl::session::{CtlContext, CtlSession, RpcName};
 use crate::cmd::{Error, Exit};
 use crate::pb::etcdserverpb::PutRequest;
 
@@ -26,7 +26,7 @@ const KEY_SIZE: usize = 512;
 const VALUE: &[u8] = &[0; 512];
 const METRIC: &str = "process_resident_memory_bytes";
 
-pub(super) fn run(args: &DatascaleArgs, context: &mut Context) -> Result<(), Error> {
+pub(super) fn run(args: &DatascaleArgs, context: &mut CtlContext) -> Result<(), Error> {
     let (limit, count) = MODELS[model(&args.load)?];
     let prefix = args.prefix.as_bytes().to_vec();
     let (session, clients) = clients(count, context)?;
@@ -41,7 +41,7 @@ pub(super) fn run(args: &DatascaleArgs, context: &mut Context) -> Result<(), Err
         KEY_SIZE + VALUE.len()
     )?;
     context.out.flush()?;
-    let turns = Rc::new(Turns::new(limit, 0));
+    let turns = Rc::new(RequestSchedule::new(limit, 0));
     let samples = Rc::new(RefCell::new(Samples::begin_in(session.mode)));
     let bar = Rc::new(Bar::new(limit));
     let under = prefix.clone();
@@ -62,7 +62,7 @@ pub(super) fn run(args: &DatascaleArgs, context: &mut Context) -> Result<(), Err
         if signals.has_arrived { Err(interrupted()) } else { memory(&session, "after", context) };
     let client = session.client.within(CLEANUP_TIMEOUT);
     let deleted = client.delete_range(delete_all(&prefix));
-    let deleted = session.run_logged(Rpc::DELETE_RANGE, deleted)?;
+    let deleted = session.run_logged(RpcName::DELETE_RANGE, deleted)?;
     let after = after?;
     if session.block_on(signals.restore()) {
         return Err(interrupted());
@@ -89,7 +89,7 @@ fn used(prefix: &[u8], tool: &str) -> String {
 }
 
 /// Returns the resident memory of the first endpoint's process, in bytes.
-fn memory(session: &Session, when: &str, context: &mut Context) -> Result<f64, Error> {
+fn memory(session: &CtlSession, when: &str, context: &mut CtlContext) -> Result<f64, Error> {
     let endpoint = session.client.endpoints().swap_remove(0);
     let client = session.client.at(&endpoint).within(CLEANUP_TIMEOUT);
     let message = match session.block_on(client.metrics()) {

@@ -8,7 +8,7 @@ use std::time::{Duration, Instant};
 use crate::base::go::flags::GoDuration;
 use crate::cmd::ctl::args::Stop;
 use crate::cmd::ctl::load::Samples;
-use crate::cmd::ctl::session::Context;
+use crate::cmd::ctl::session::CtlContext;
 use crate::cmd::output::{OutputOptions, Show};
 use crate::cmd::{Error, Exit};
 use crate::maintain::{DiskTimings, Probe, measure};
@@ -49,7 +49,7 @@ struct Report {
     took: Duration,
 }
 
-pub(super) fn run(args: &DiskArgs, context: &mut Context) -> Result<(), Error> {
+pub(super) fn run(args: &DiskArgs, context: &mut CtlContext) -> Result<(), Error> {
     let output = context.output()?;
     if args.size == 0 || args.size > 64 << 20 || args.count == 0 {
         return Err(Error::usage(
@@ -214,7 +214,7 @@ impl Show for Report {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::cmd::output::Format;
+    use crate::cmd::output::OutputFormat;
 
     fn report(sync: Duration) -> Report {
         let args = DiskArgs { dir: "/d".into(), size: 2300, count: 200, time: GoDuration(1) };
@@ -237,7 +237,7 @@ mod tests {
     #[test]
     fn report_has_the_expected_layout() {
         let mut out = Vec::new();
-        let output = OutputOptions::of(Format::Simple);
+        let output = OutputOptions::of(OutputFormat::Simple);
         output.show(&report(Duration::from_millis(2)), &mut out).unwrap();
         assert_eq!(
             String::from_utf8(out).unwrap(),

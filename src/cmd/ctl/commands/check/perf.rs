@@ -15,8 +15,8 @@ use super::{
 };
 use crate::base::go::flags::quoted;
 use crate::client::Client;
-use crate::cmd::ctl::load::{Bar, Samples, Turns, drive, locally};
-use crate::cmd::ctl::session::Context;
+use crate::cmd::ctl::load::{Bar, RequestSchedule, Samples, drive, locally};
+use crate::cmd::ctl::session::CtlContext;
 use crate::cmd::{Error, Exit, Mode};
 use crate::pb::etcdserverpb::PutRequest;
 
@@ -29,14 +29,14 @@ const VALUE: &[u8] = &[0; 1024];
 const MAX_LATENCY: f64 = 0.5;
 const MAX_STDDEV: f64 = 0.1;
 
-pub(super) fn run(args: &PerfArgs, context: &mut Context) -> Result<(), Error> {
+pub(super) fn run(args: &PerfArgs, context: &mut CtlContext) -> Result<(), Error> {
     let (limit, count) = MODELS[model(&args.load)?];
     let prefix = args.prefix.as_bytes().to_vec();
     let (session, clients) = clients(count, context)?;
     if is_used(&prefix, &session)? {
         return Err(Error::with(Exit::InvalidInput, used(&prefix, &context.program())));
     }
-    let turns = Rc::new(Turns::for_time(Duration::from_secs(SECONDS), limit));
+    let turns = Rc::new(RequestSchedule::for_time(Duration::from_secs(SECONDS), limit));
     let samples = Rc::new(RefCell::new(Samples::begin_in(session.mode)));
     let bar = Bar::new(SECONDS);
     let under = prefix.clone();

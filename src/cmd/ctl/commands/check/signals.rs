@@ -11,7 +11,7 @@ use super::CLEANUP_TIMEOUT;
 use crate::base::os::signals::{ignore_signal, is_default};
 use crate::cmd::Error;
 use crate::cmd::ctl::args::listen;
-use crate::cmd::ctl::load::Turns;
+use crate::cmd::ctl::load::RequestSchedule;
 
 pub(super) struct DelayedSignals {
     listeners: Vec<(Signal, tokio::signal::unix::Signal)>,
@@ -21,7 +21,10 @@ pub(super) struct DelayedSignals {
 impl DelayedSignals {
     /// Runs `load`. A signal stops new requests, and this then waits for those in flight, because
     /// the deletion must follow the last put.
-    pub(super) async fn run(load: impl Future<Output = ()>, turns: &Turns) -> Result<Self, Error> {
+    pub(super) async fn run(
+        load: impl Future<Output = ()>,
+        turns: &RequestSchedule,
+    ) -> Result<Self, Error> {
         let mut signals = Self { listeners: Vec::new(), has_arrived: false };
         for signal in [SIGINT, SIGTERM, SIGHUP] {
             // Under `nohup`, SIGHUP stays ignored.

@@ -5,7 +5,7 @@ use std::io;
 use std::path::{Path, PathBuf};
 
 use super::AddArgs;
-use crate::base::container::{Origin, Selector, Workload, api_server};
+use crate::base::container::{Workload, WorkloadOrigin, WorkloadSelector, api_server};
 use crate::base::excerpt::Url;
 use crate::base::go::flags::GoDuration;
 use crate::client::remove_logins;
@@ -16,7 +16,7 @@ use crate::cmd::config::flag::Flag;
 use crate::cmd::config::{self, readable};
 use crate::cmd::ctl::args;
 use crate::cmd::ctl::globals::Globals;
-use crate::cmd::ctl::session::Context;
+use crate::cmd::ctl::session::CtlContext;
 use crate::cmd::output::{warn, write_note};
 use crate::cmd::workload::{report_choice, runner};
 
@@ -24,7 +24,7 @@ use crate::cmd::workload::{report_choice, runner};
 pub(super) fn collect(
     add: Option<&AddArgs>,
     read_only: bool,
-    context: &Context,
+    context: &CtlContext,
 ) -> Result<ClusterContext, Error> {
     // The pattern is exhaustive, so a new global flag does not compile until it is handled here.
     let Globals {
@@ -121,12 +121,12 @@ pub(super) fn collect(
 }
 
 /// Returns what `--container` or `--pod` means now, so that it cannot later mean another etcd.
-fn target(selector: Selector) -> Result<ClusterContext, Error> {
+fn target(selector: WorkloadSelector) -> Result<ClusterContext, Error> {
     let selector = selector.complete(runner()).map_err(Error::usage)?;
-    let find = |pins| selector.find(&Origin::default(), pins, runner());
+    let find = |pins| selector.find(&WorkloadOrigin::default(), pins, runner());
     let mut saved = ClusterContext::default();
     match &selector {
-        Selector::Container(_) => {
+        WorkloadSelector::Container(_) => {
             if let Workload::Container(found) =
                 find(true).inspect(report_choice).map_err(Error::usage)?
             {
@@ -134,7 +134,7 @@ fn target(selector: Selector) -> Result<ClusterContext, Error> {
                 saved.engine = found.engine.address;
             }
         }
-        Selector::Pod { context: Some(context), namespace: Some(namespace), name } => {
+        WorkloadSelector::Pod { context: Some(context), namespace: Some(namespace), name } => {
             saved.pod = Some(format!("{namespace}/{name}"));
             saved.kube_context = Some(context.clone());
             match api_server(context, runner()) {
@@ -150,7 +150,7 @@ fn target(selector: Selector) -> Result<ClusterContext, Error> {
                 saved.deployment = pod.own_deployment().map(str::to_owned);
             }
         }
-        Selector::Pod { .. } => {
+        WorkloadSelector::Pod { .. } => {
             return Err(Error::usage("kubectl has no current context to save")
                 .hint("name one with --kube-context"));
         }
@@ -202,7 +202,7 @@ fn check_credentials(cluster: &ClusterContext, store_secrets: bool) -> Result<()
 }
 
 /// Names the output flags and environment variables that the user may expect to be saved.
-fn report_unsaved(context: &Context) {
+fn report_unsaved(context: &CtlContext) {
     for flag in context.inherited.names().filter(|flag| *flag != Flag::Context.name()) {
         let variable = config::variable_of(flag);
         let is_output = matches!(flag, "color" | "debug" | "hex" | "write-out");

@@ -5,28 +5,28 @@ use std::io;
 use std::path::Path;
 
 use super::{ImportArgs, flags, trial};
-use crate::base::container::Origin;
+use crate::base::container::WorkloadOrigin;
 use crate::base::excerpt::Url;
 use crate::cmd::Error;
 use crate::cmd::config::contexts::ClusterContext;
 use crate::cmd::config::{self, readable};
 use crate::cmd::ctl::args;
-use crate::cmd::ctl::session::Context;
+use crate::cmd::ctl::session::CtlContext;
 use crate::cmd::output::{warn, write_note};
 use crate::cmd::workload::{CONTAINER_HINT, runner};
 use crate::deployment::server_config::Flag;
-use crate::deployment::{self, Installer, Process, Root, Settings};
+use crate::deployment::{self, EtcdProcess, Installer, MemberSettings, NodeRoot};
 
 /// Returns the default name and the settings of the context.
 pub(super) fn import(
     args: &ImportArgs,
-    context: &Context,
+    context: &CtlContext,
 ) -> Result<(String, ClusterContext), Error> {
     let installer = find_installer(&args.args)?;
     let mut cluster = flags::collect(None, args.read_only, context)?;
     let is_guessed = !cluster.selects_cluster();
     let root = std::path::absolute(&args.root);
-    let root = Root::at(&root.map_err(|error| Error::usage(format!("--root: {error}")))?);
+    let root = NodeRoot::at(&root.map_err(|error| Error::usage(format!("--root: {error}")))?);
     let settings = match (args.pid, installer, &args.config, context.globals.selector()?) {
         (Some(pid), None, None, None) if root.directory().is_none() => {
             let pid = u32::try_from(pid).map_err(|_| Error::usage("--pid is too large"))?;
@@ -44,13 +44,13 @@ pub(super) fn import(
         (_, _, Some(file), _) => read_config(file, &root)?,
         (.., Some(selector)) => {
             let workload =
-                selector.find(&Origin::default(), false, runner()).map_err(Error::usage)?;
+                selector.find(&WorkloadOrigin::default(), false, runner()).map_err(Error::usage)?;
             deployment::load_workload(&workload).map_err(explain)?
         }
         _ => deployment::discover(&root).map_err(|error| {
             let is_absent =
                 matches!(error, deployment::Error::NotFound(_)) && root.directory().is_none();
-            let running = if is_absent { Process::list() } else { Vec::new() };
+            let running = if is_absent { EtcdProcess::list() } else { Vec::new() };
             explain(error).hints(running.into_iter().map(process_hint))
         })?,
     };
@@ -93,7 +93,7 @@ pub(super) fn import(
 }
 
 /// Refuses a file without a server's settings, for which the default endpoint would be a guess.
-fn read_config(file: &Path, root: &Root) -> Result<Settings, Error> {
+fn read_config(file: &Path, root: &NodeRoot) -> Result<MemberSettings, Error> {
     let settings = deployment::load(file, root).map_err(explain)?;
     if settings.command_line.is_none() && settings.flags().next().is_none() {
         return Err(Error::new(deployment::Error::NoSettings(file.to_owned()))
@@ -103,7 +103,7 @@ fn read_config(file: &Path, root: &Root) -> Result<Settings, Error> {
 }
 
 /// A config file can have changed since the process read it, and describe another etcd by now.
-fn check_listeners(settings: &Settings) -> Result<(), Error> {
+fn check_listeners(settings: &MemberSettings) -> Result<(), Error> {
     let Some(process) = &settings.process else { return Ok(()) };
     // An advertised URL can lead to the process through a proxy, so only its listeners count.
     let listeners = settings.urls(Flag::ListenClientUrls);
@@ -134,7 +134,7 @@ fn process_hint(pid: u32) -> String {
     }
 }
 
-fn source(settings: &Settings) -> String {
+fn source(settings: &MemberSettings) -> String {
     if let Some(process) = &settings.process {
         return format!("process {}", process.pid);
     }
@@ -160,15 +160,15 @@ fn find_installer(arguments: &[OsString]) -> Result<Option<Installer>, Error> {
 /// Reads a distribution's configuration. Without one, its certificates are at their default paths.
 fn read_installed(
     installer: Installer,
-    root: &Root,
+    root: &NodeRoot,
     needs_endpoint: bool,
-) -> Result<Settings, Error> {
+) -> Result<MemberSettings, Error> {
     let file = root.locate(Path::new("/").join(installer.configuration()));
     let settings = match deployment::load_for_client(&file, root) {
         Ok(settings) => settings,
-        Err(_) if !needs_endpoint => Settings::default(),
+        Err(_) if !needs_endpoint => MemberSettings::default(),
         Err(deployment::Error::Unreadable { source, .. }) => match source.kind() {
-            io::ErrorKind::NotFound => Settings::default(),
+            io::ErrorKind::NotFound => MemberSettings::default(),
             _ => return Err(unreadable(&file, &source)),
         },
         Err(error) => return Err(Error::new(error).hint("pass --endpoints to import without it")),
@@ -185,7 +185,7 @@ fn explain(error: deployment::Error) -> Error {
     }
 }
 
-fn endpoint(settings: &Settings) -> String {
+fn endpoint(settings: &MemberSettings) -> String {
     deployment::local_endpoint(settings).map(|url| url.address()).unwrap_or_else(|| {
         let uses_tls = settings.is_set(Flag::CertFile) || settings.is_set(Flag::TrustedCaFile);
         let default = format!("{}://127.0.0.1:2379", if uses_tls { "https" } else { "http" });
@@ -210,7 +210,7 @@ fn list_settings(cluster: &ClusterContext) -> String {
 }
 
 /// Fills in the paths that the flags do not give.
-fn add_certificates(cluster: &mut ClusterContext, settings: &Settings) -> Result<(), Error> {
+fn add_certificates(cluster: &mut ClusterContext, settings: &MemberSettings) -> Result<(), Error> {
     if cluster.cert.is_some() != cluster.key.is_some() {
         return Err(Error::usage("--cert and --key must be used together"));
     }
@@ -236,7 +236,7 @@ fn add_certificates(cluster: &mut ClusterContext, settings: &Settings) -> Result
 }
 
 /// Returns the error for a certificate that was not found, and that `flags` would supply.
-fn explain_missing(settings: &Settings, what: &str, flags: &str) -> Error {
+fn explain_missing(settings: &MemberSettings, what: &str, flags: &str) -> Error {
     // The reason why a configured file cannot be used says more than its absence.
     for flag in [Flag::CertFile, Flag::TrustedCaFile] {
         match settings.path(flag) {

@@ -8,17 +8,17 @@ use crate::cmd::config::connection::{context_value, resolve};
 use crate::cmd::config::contexts::{Contexts, SavedContexts};
 use crate::cmd::config::env_history::unset_hint;
 use crate::cmd::config::flag::Flag;
-use crate::cmd::config::variables::Variables;
-use crate::cmd::ctl::session::Context;
+use crate::cmd::config::variables::FlagVariables;
+use crate::cmd::ctl::session::CtlContext;
 use crate::cmd::output::{single_line, write_stderr_line};
 
 /// Warns if variables replace the current context, or the credentials of the context `subject`.
-pub(super) fn warn(all: &Contexts, file: &Path, subject: Option<&str>, context: &Context) {
+pub(super) fn warn(all: &Contexts, file: &Path, subject: Option<&str>, context: &CtlContext) {
     // The flags of this command do not apply to the next one.
     let mut line = context.inherited.clone();
     line.given.clear();
     // The command that connects reports an invalid variable.
-    let flags = Variables::read(&line, &[]).added_to(&line);
+    let flags = FlagVariables::read(&line, &[]).added_to(&line);
 
     let targets = Flag::SELECTORS.into_iter().filter(|flag| flags.has(*flag));
     let mut variables = Vec::from_iter(targets.map(Flag::variable));
@@ -36,7 +36,7 @@ pub(super) fn warn(all: &Contexts, file: &Path, subject: Option<&str>, context: 
     let saved = SavedContexts { file: file.to_owned(), contexts: all.clone() };
     if let Some(name) = subject
         && line.set(Flag::Context.name(), name.as_bytes()).is_ok()
-        && let Ok(connection) = resolve(&line, Variables::read(&line, &[]), Ok(saved))
+        && let Ok(connection) = resolve(&line, FlagVariables::read(&line, &[]), Ok(saved))
     {
         report(&connection.overriding_variables, format!("the credentials of context {name}"));
     }

@@ -6,11 +6,11 @@ use serde_json::Value;
 
 use crate::cmd::Error;
 use crate::cmd::config::contexts::{ClusterContext, Contexts};
-use crate::cmd::ctl::session::Context;
+use crate::cmd::ctl::session::CtlContext;
 use crate::cmd::output::{OutputOptions, Show, ShowError, json, table};
 
 /// Prints `answer`. These commands never call `configure`, so the format is validated here.
-pub(super) fn show<T: Show>(answer: &T, context: &mut Context) -> Result<(), Error> {
+pub(super) fn show<T: Show>(answer: &T, context: &mut CtlContext) -> Result<(), Error> {
     context.show(&context.output()?, answer)
 }
 
@@ -123,14 +123,14 @@ impl Show for Details<'_> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::cmd::output::Format;
+    use crate::cmd::output::OutputFormat;
 
     #[test]
     fn stored_password_is_masked() {
         let chosen =
             ClusterContext { password: Some("s3cret".into()), ..ClusterContext::default() };
         let mut out = Vec::new();
-        let output = OutputOptions::of(Format::Simple);
+        let output = OutputOptions::of(OutputFormat::Simple);
         output.show(&Details { name: "a", chosen: &chosen }, &mut out).unwrap();
         assert_eq!(String::from_utf8(out).unwrap(), "name: a\npassword: \"***\"\n");
     }

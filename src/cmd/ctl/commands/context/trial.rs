@@ -2,10 +2,10 @@
 
 use std::time::Duration;
 
-use crate::base::container::Identity;
+use crate::base::container::WorkloadIdentity;
 use crate::base::diagnostic::Diagnostic;
 use crate::cmd::config::contexts::ClusterContext;
-use crate::cmd::ctl::session::{Context, Session};
+use crate::cmd::ctl::session::{CtlContext, CtlSession};
 use crate::cmd::{Error, ErrorKind};
 use crate::pb::etcdserverpb::MemberListRequest;
 
@@ -18,8 +18,8 @@ const TIMEOUT: Duration = Duration::from_secs(3);
 /// Fails if another member than `expected` answers.
 pub(super) fn connect(
     cluster: &ClusterContext,
-    expected: Option<Identity>,
-    context: &Context,
+    expected: Option<WorkloadIdentity>,
+    context: &CtlContext,
 ) -> Result<Diagnostic, Error> {
     let warning =
         |error: Error| Diagnostic::warning(format!("cannot connect: {}", error.diagnostic()));
@@ -57,14 +57,14 @@ pub(super) fn connect(
     Ok(Diagnostic::lone_note(format!("connected to {who}")))
 }
 
-fn open(cluster: &ClusterContext, context: &Context) -> Result<Session, Error> {
+fn open(cluster: &ClusterContext, context: &CtlContext) -> Result<CtlSession, Error> {
     // The trial never prompts.
     let user = if cluster.password_file.is_some() { cluster.user.clone() } else { None };
     context.trial(&ClusterContext { user, ..cluster.clone() })?.connect()
 }
 
 /// Returns who answers, and whether the context lacks a login that etcd requires.
-fn ask(cluster: &ClusterContext, session: &Session) -> Result<(Identity, bool), Error> {
+fn ask(cluster: &ClusterContext, session: &CtlSession) -> Result<(WorkloadIdentity, bool), Error> {
     let client = session.client.wait_for_ready(false).within(TIMEOUT);
     session.block_on(async {
         let view = session.run_async(client.view()).await?;
@@ -75,6 +75,6 @@ fn ask(cluster: &ClusterContext, session: &Session) -> Result<(Identity, bool), 
         let members = list.map(|list| list.members).unwrap_or_default();
         let own = members.iter().find(|member| member.id == view.member_id);
         let lacks_login = cluster.user.is_none() && client.denies_anonymous_reads().await;
-        Ok((own.map(Identity::of).unwrap_or_default(), lacks_login))
+        Ok((own.map(WorkloadIdentity::of).unwrap_or_default(), lacks_login))
     })
 }

@@ -7,70 +7,72 @@ use serde_json::{Value, json};
 
 use super::DefragArgs;
 use crate::base::go::flags::GoDuration;
-use crate::cmd::ctl::session::Session;
+use crate::cmd::ctl::session::CtlSession;
 use crate::cmd::output::{escape_controls, humanize, single_line, warn, write_note};
 use crate::cmd::{Error, Mode};
-use crate::ops::defrag::Event;
+use crate::ops::defrag::DefragEvent;
 
 pub(super) fn print_event(
-    event: &Event<'_>,
+    event: &DefragEvent<'_>,
     args: &DefragArgs,
-    session: &Session,
+    session: &CtlSession,
     out: &mut dyn Write,
 ) -> io::Result<()> {
     let tense = |done, planned| if args.dry_run { planned } else { done };
     match *event {
-        Event::Learner { endpoint } => note_learner(endpoint, args, out)?,
-        Event::Proxy { endpoint } => {
+        DefragEvent::Learner { endpoint } => note_learner(endpoint, args, out)?,
+        DefragEvent::Proxy { endpoint } => {
             write_note(format_args!("{endpoint} is a gRPC proxy, not a member; skipped"));
         }
-        Event::AwaitsTransfer { endpoint, transfer } => {
+        DefragEvent::AwaitsTransfer { endpoint, transfer } => {
             write_note(format_args!("{endpoint} is sending {transfer}; waiting for it to end"));
         }
-        Event::AwaitsCatchUp { endpoint } => {
+        DefragEvent::AwaitsCatchUp { endpoint } => {
             write_note(format_args!("{endpoint} has not caught up; waiting for it"));
         }
-        Event::Unmeasured { endpoint } => write_note(format_args!(
+        DefragEvent::Unmeasured { endpoint } => write_note(format_args!(
             "a dry run cannot tell whether {endpoint} meets the condition, because its size in use \
              may be from before a compaction"
         )),
-        Event::NotChecked(unchecked) => {
+        DefragEvent::NotChecked(unchecked) => {
             if let Some(text) = unchecked.describe() {
                 warn(format_args!("not checked: {}", single_line(&text)));
             }
         }
-        Event::StaysLeader { endpoint, reason } => {
+        DefragEvent::StaysLeader { endpoint, reason } => {
             warn(format_args!("{endpoint} stays the leader: {}", single_line(reason)));
         }
-        Event::AlarmMayReturn { member, reason } => {
+        DefragEvent::AlarmMayReturn { member, reason } => {
             warn(format_args!("{member} may raise the alarm again: {reason}"));
         }
-        Event::Unreachable { endpoint, took, error } => {
+        DefragEvent::Unreachable { endpoint, took, error } => {
             print_failed(endpoint, took, &session.advise(error), session.mode);
         }
-        Event::Behind { endpoint, reason } => {
+        DefragEvent::Behind { endpoint, reason } => {
             let text = format!("{endpoint} was not defragmented: {}", single_line(reason));
             Error::new(text).hint("run `ekctl doctor`").report(session.mode);
         }
-        Event::Skipped { endpoint, .. } if args.json => print_json(endpoint, "skipped", None, out)?,
-        Event::Skipped { endpoint, size: total, in_use } => {
+        DefragEvent::Skipped { endpoint, .. } if args.json => {
+            print_json(endpoint, "skipped", None, out)?
+        }
+        DefragEvent::Skipped { endpoint, size: total, in_use } => {
             let (in_use, total) = (size(in_use), size(total));
             writeln!(out, "Skipped etcd member[{endpoint}]. {in_use} of {total} in use")?;
         }
-        Event::Defragmented { endpoint, took: Some(took), before, after } => {
+        DefragEvent::Defragmented { endpoint, took: Some(took), before, after } => {
             print_defragmented(endpoint, took, after.map(|after| (before, after)), args, out)?;
         }
-        Event::Defragmented { endpoint, took: None, before, .. } => {
+        DefragEvent::Defragmented { endpoint, took: None, before, .. } => {
             let line =
                 format!("Would defragment etcd member[{endpoint}]. {} on disk", size(before));
             print_step(&line, json!({ "action": "defragment", "endpoint": endpoint }), args, out)?;
         }
-        Event::Compacted { revision } => {
+        DefragEvent::Compacted { revision } => {
             let verb = tense("The history starts at", "Would discard the history before");
             let object = json!({ "action": "compact", "revision": revision });
             print_step(&format!("{verb} revision {revision}"), object, args, out)?;
         }
-        Event::LeaderMoved { endpoint, to } => {
+        DefragEvent::LeaderMoved { endpoint, to } => {
             let verb = tense("Moved", "Would move");
             let line = format!(
                 "{verb} the leadership from etcd member[{endpoint}] to {to}. A move renews every \
@@ -79,7 +81,7 @@ pub(super) fn print_event(
             let object = json!({ "action": "move_leader", "endpoint": endpoint, "to": to });
             print_step(&line, object, args, out)?;
         }
-        Event::Disarmed { alarms } => {
+        DefragEvent::Disarmed { alarms } => {
             let line = if alarms == 0 {
                 "No NOSPACE alarm is active"
             } else if args.dry_run {

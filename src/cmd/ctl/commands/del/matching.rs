@@ -5,7 +5,7 @@ use bytes::Bytes;
 use crate::client::Error;
 use crate::cmd::analysis::escape;
 use crate::cmd::output::warn;
-use crate::ops::edit::{Action, Change, Writer};
+use crate::ops::edit::{EditAction, EditWriter, KeyEdit};
 use crate::pb::etcdserverpb::DeleteRangeResponse;
 use crate::pb::mvccpb::KeyValue;
 
@@ -25,27 +25,27 @@ pub(super) async fn delete(
     prev_kv: bool,
     all: &mut DeleteRangeResponse,
     skipped: &mut u64,
-    writer: &mut Writer<'_>,
+    writer: &mut EditWriter<'_>,
 ) -> Result<(), Error> {
     for batch in pairs.chunks(BATCH_KEYS) {
         if writer.is_stopped() {
             break;
         }
-        let changes = batch.iter().map(|pair| Change {
-            action: Action::Delete.into(),
+        let changes = batch.iter().map(|pair| KeyEdit {
+            action: EditAction::Delete.into(),
             key: pair.key.clone(),
             revision: pair.mod_revision,
-            ..Change::default()
+            ..KeyEdit::default()
         });
-        let mut done = |change: Change| match change.action() {
-            Action::Delete => {
+        let mut done = |change: KeyEdit| match change.action() {
+            EditAction::Delete => {
                 all.deleted += 1;
                 if prev_kv && let Ok(at) = batch.binary_search_by(|it| it.key.cmp(&change.key)) {
                     all.prev_kvs.push(batch[at].clone());
                 }
             }
             // Another client has deleted the key.
-            Action::Keep => {}
+            EditAction::Keep => {}
             _ => {
                 *skipped += 1;
                 warn_skipped(&change);
@@ -57,9 +57,9 @@ pub(super) async fn delete(
     Ok(())
 }
 
-fn warn_skipped(change: &Change) {
+fn warn_skipped(change: &KeyEdit) {
     let reason = match change.action() {
-        Action::TooLarge => "the request would be too large",
+        EditAction::TooLarge => "the request would be too large",
         _ => "another client changed it",
     };
     warn(format_args!("skipped {}: {reason}", escape(&change.key)));

@@ -1,9 +1,9 @@
 //! `del` without a pattern: deletes whole ranges.
 
 use crate::client::{Client, Error};
-use crate::keys::analysis::Scope;
+use crate::keys::analysis::KeyScope;
 use crate::ops::analysis::range_of;
-use crate::ops::edit::{Writer, Written};
+use crate::ops::edit::{EditWriter, WrittenRevisions};
 use crate::pb::errors;
 use crate::pb::etcdserverpb::response_op::Response;
 use crate::pb::etcdserverpb::{DeleteRangeRequest, DeleteRangeResponse, RangeRequest, TxnRequest};
@@ -13,13 +13,13 @@ const MAX_RANGES: usize = 128;
 
 /// Deletes `scopes`, and adds the result to `all`. The header of `all` must be that of the scan.
 pub(super) async fn delete(
-    scopes: &[Scope],
+    scopes: &[KeyScope],
     prev_kv: bool,
     all: &mut DeleteRangeResponse,
-    writer: &mut Writer<'_>,
+    writer: &mut EditWriter<'_>,
     client: &Client,
 ) -> Result<(), Error> {
-    let request = |scope: &Scope| {
+    let request = |scope: &KeyScope| {
         let RangeRequest { key, range_end, .. } = range_of(scope);
         DeleteRangeRequest { key, range_end, prev_kv }
     };
@@ -56,7 +56,11 @@ fn revision_of(response: &DeleteRangeResponse) -> i64 {
 }
 
 /// Adds the reply for one range to the result and to the undo.
-fn record(range: DeleteRangeResponse, all: &mut DeleteRangeResponse, written: &mut Written) {
+fn record(
+    range: DeleteRangeResponse,
+    all: &mut DeleteRangeResponse,
+    written: &mut WrittenRevisions,
+) {
     if range.deleted > 0 {
         written.add(revision_of(&range));
     }

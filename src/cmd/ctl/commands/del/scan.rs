@@ -7,14 +7,15 @@ use super::dry_run::KeyList;
 use super::{DelArgs, Pattern, matching};
 use crate::cmd::Error;
 use crate::cmd::analysis::escape;
-use crate::cmd::ctl::bulk::{Group, add_volumes};
+use crate::cmd::ctl::bulk::{ListedGroup, add_volumes};
 use crate::cmd::ctl::confirm::PREVIEW_KEYS;
 use crate::cmd::ctl::findings::Findings;
-use crate::cmd::ctl::session::Session;
+use crate::cmd::ctl::session::CtlSession;
 use crate::cmd::output::warn;
-use crate::cmd::selection::Coverage;
+use crate::cmd::selection::SelectionCoverage;
 use crate::keys::analysis::{
-    Fetch, NO_PROGRESS, ObjectFilter, Recording, Scope, Selector, Source, SourceError, Stream,
+    Fetch, KeyScope, KeySelector, KeySource, NO_PROGRESS, ObjectFilter, Recording, SourceError,
+    SourceStream,
 };
 use crate::keys::kubernetes::ResourceName;
 use crate::ops::analysis::ClusterSource;
@@ -24,7 +25,7 @@ use crate::pb::mvccpb::KeyValue;
 /// What the requests will delete.
 pub(super) enum Targets {
     /// One range per prefix or resource. A range includes the keys created since the scan.
-    Ranges(Vec<Scope>),
+    Ranges(Vec<KeyScope>),
     /// Single keys, because a range would include the keys that a pattern leaves out.
     Keys(Vec<KeyValue>),
 }
@@ -41,19 +42,19 @@ pub(super) struct Found {
 
 pub(super) struct Scan<'a> {
     pub(super) args: &'a DelArgs,
-    pub(super) selector: &'a Selector,
+    pub(super) selector: &'a KeySelector,
     pub(super) pattern: Option<&'a Pattern>,
     pub(super) source: &'a ClusterSource<'a>,
     /// The selected keys, if the check of the exclusions has listed them.
     pub(super) recording: &'a Recording<'a>,
-    pub(super) session: &'a Session,
+    pub(super) session: &'a CtlSession,
 }
 
 impl Scan<'_> {
     /// Returns the targets, and adds their risks to `findings`.
     pub(super) fn find(&self, findings: &mut Findings) -> Result<Found, Error> {
         let mut pairs = Vec::new();
-        let mut preview = Group::default();
+        let mut preview = ListedGroup::default();
         let mut keys = 0;
         let needs_values = self.is_filtered() && self.args.prev_kv;
         let fetch = if needs_values { Fetch::Values } else { Fetch::Keys };
@@ -100,7 +101,7 @@ impl Scan<'_> {
         visit: &mut dyn FnMut(&KeyValue) -> Result<(), Error>,
     ) -> Result<Survey<'_>, Error> {
         let mut survey = Survey {
-            coverage: Coverage::new(self.selector),
+            coverage: SelectionCoverage::new(self.selector),
             exposure: Exposure::default(),
             ranges: Vec::new(),
             first_keys: Vec::new(),
@@ -108,7 +109,7 @@ impl Scan<'_> {
         };
         // The warning about `--resource` needs the ranges even if single keys are deleted.
         let needs_ranges = !self.is_filtered() || self.selector.objects().is_set();
-        let pairs: Stream<'_, KeyValue> = match (self.recording.take(), fetch) {
+        let pairs: SourceStream<'_, KeyValue> = match (self.recording.take(), fetch) {
             (Some(pairs), Fetch::Keys) => Box::new(pairs.into_iter().map(Ok)),
             _ => self
                 .source
@@ -153,7 +154,7 @@ impl Scan<'_> {
     }
 
     /// Fails if a guessed Kubernetes root has made a range wider than the selection.
-    fn check_root(&self, ranges: &[Scope]) -> Result<(), Error> {
+    fn check_root(&self, ranges: &[KeyScope]) -> Result<(), Error> {
         // Only a prefix makes the selector guess a root. Only a range can delete too much.
         let has_prefix = self.args.prefix || !self.args.keys.prefixes.is_empty();
         if !self.selector.objects().is_set() || !has_prefix || self.is_filtered() {
@@ -169,16 +170,16 @@ impl Scan<'_> {
 
 /// What the checks need to know about the keys.
 struct Survey<'a> {
-    coverage: Coverage<'a>,
+    coverage: SelectionCoverage<'a>,
     exposure: Exposure,
-    ranges: Vec<Scope>,
+    ranges: Vec<KeyScope>,
     /// The first key of each range.
     first_keys: Vec<Vec<u8>>,
     kept: u64,
 }
 
 /// Adds a risk if `--resource` matches resources of one name in several API groups.
-fn add_shared_names(selector: &Selector, keys: &[Vec<u8>], findings: &mut Findings) {
+fn add_shared_names(selector: &KeySelector, keys: &[Vec<u8>], findings: &mut Findings) {
     if selector.objects().resources.is_empty() {
         return;
     }
@@ -203,16 +204,16 @@ fn add_shared_names(selector: &Selector, keys: &[Vec<u8>], findings: &mut Findin
 
 /// Returns a key that a range in `scopes` would delete although it is not selected.
 fn find_unselected(
-    source: &dyn Source,
-    selector: &Selector,
-    scopes: &[Scope],
+    source: &dyn KeySource,
+    selector: &KeySelector,
+    scopes: &[KeyScope],
 ) -> Result<Option<Vec<u8>>, SourceError> {
-    let ranges = scopes.iter().filter(|scope| matches!(scope, Scope::Prefix(_)));
+    let ranges = scopes.iter().filter(|scope| matches!(scope, KeyScope::Prefix(_)));
     let prefixes: Vec<_> = ranges.map(|scope| scope.start().to_vec()).collect();
     if prefixes.is_empty() {
         return Ok(None);
     }
-    let covered = Selector::new(prefixes, Vec::new(), ObjectFilter::default());
+    let covered = KeySelector::new(prefixes, Vec::new(), ObjectFilter::default());
     for pair in source.scan(&covered, Fetch::Keys, NO_PROGRESS)? {
         let key = pair?.key;
         if !selector.contains(&key) {

@@ -6,29 +6,29 @@ use super::scan::{Found, Scan, Targets};
 use super::{DelArgs, Deletion, matching, ranges};
 use crate::cmd::analysis::count;
 use crate::cmd::ctl::bulk::{
-    EarlierRuns, Ending, Interrupt, Kind, Tally, UndoCommand, check_keep_after,
+    BulkInterrupt, BulkKind, BulkTally, EarlierRuns, Ending, UndoCommand, check_keep_after,
 };
 use crate::cmd::ctl::confirm::cluster_name;
 use crate::cmd::ctl::findings::{Approved, Findings};
-use crate::cmd::ctl::session::{Context, Session};
-use crate::cmd::selection::Keys;
+use crate::cmd::ctl::session::{CtlContext, CtlSession};
+use crate::cmd::selection::CandidateKeys;
 use crate::cmd::{Error, Exit};
 use crate::keys::analysis::Recording;
-use crate::ops::edit::Writer;
+use crate::ops::edit::EditWriter;
 use crate::pb::etcdserverpb::DeleteRangeResponse;
 
 pub(super) fn run(
     args: &DelArgs,
     Deletion { selector, pattern, .. }: &Deletion,
-    session: &Session,
-    context: &mut Context,
+    session: &CtlSession,
+    context: &mut CtlContext,
 ) -> Result<(), Error> {
     let source = &session.source(selector, 0)?;
     if let Some(revision) = args.keep_after {
         check_keep_after(revision, source.header().revision)?;
     }
     let recording = &Recording::new(selector);
-    let checked = args.keys.patterns.check(selector, &[Keys::Recorded(source, recording)]);
+    let checked = args.keys.patterns.check(selector, &[CandidateKeys::Recorded(source, recording)]);
     let mistakes = checked.map_err(|error| session.explain_read(error, selector))?;
     let scan = Scan { args, selector, pattern: pattern.as_ref(), source, recording, session };
     if args.dry_run {
@@ -74,14 +74,19 @@ fn question(scan: &Scan<'_>, found: &Found) -> String {
 }
 
 /// Deletes the targets, and reports how that ended.
-fn delete(scan: &Scan<'_>, found: &Found, _: Approved, context: &mut Context) -> Result<(), Error> {
+fn delete(
+    scan: &Scan<'_>,
+    found: &Found,
+    _: Approved,
+    context: &mut CtlContext,
+) -> Result<(), Error> {
     let Scan { args, selector, source, session, .. } = scan;
     let undo = UndoCommand::new(selector, &args.keys.objects, context);
     let read_at = source.header().revision;
     let earlier_runs = find_earlier_runs(scan, read_at);
-    let interrupt = Interrupt::listen(session)?;
+    let interrupt = BulkInterrupt::listen(session)?;
     let client = session.client_with_timeout();
-    let mut writer = Writer::new(&client).until(&interrupt.must_stop);
+    let mut writer = EditWriter::new(&client).until(&interrupt.must_stop);
     let mut response = DeleteRangeResponse { header: Some(source.header()), ..Default::default() };
     let mut skipped = found.kept;
     let prev_kv = args.prev_kv;
@@ -99,13 +104,13 @@ fn delete(scan: &Scan<'_>, found: &Found, _: Approved, context: &mut Context) ->
     let ending = Ending {
         session,
         interrupt: &interrupt,
-        kind: Kind::Deletion,
+        kind: BulkKind::Deletion,
         undo: &undo,
         keep_after: args.keep_after,
         earlier_runs: &earlier_runs,
         read_at: Some(read_at),
         written: &writer.written,
-        tally: Tally { done: response.deleted.unsigned_abs(), total: Some(found.keys) },
+        tally: BulkTally { done: response.deleted.unsigned_abs(), total: Some(found.keys) },
     };
     let result = match sent {
         Ok(Ok(())) => Ok(()),

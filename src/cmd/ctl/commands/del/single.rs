@@ -11,14 +11,14 @@ use crate::client::Client;
 use crate::cmd::Error;
 use crate::cmd::analysis::{escape, get_hints};
 use crate::cmd::ctl::bulk::{
-    EarlierRuns, Ending, Interrupt, Kind, Tally, UndoCommand, add_volumes,
+    BulkInterrupt, BulkKind, BulkTally, EarlierRuns, Ending, UndoCommand, add_volumes,
 };
 use crate::cmd::ctl::conditional;
 use crate::cmd::ctl::confirm::{PREVIEW_KEYS, cluster_name, preview};
 use crate::cmd::ctl::findings::{Approved, Consent, Findings};
-use crate::cmd::ctl::session::{Context, Session};
-use crate::keys::analysis::Selector;
-use crate::ops::edit::{VolumesAtRisk, Written};
+use crate::cmd::ctl::session::{CtlContext, CtlSession};
+use crate::keys::analysis::KeySelector;
+use crate::ops::edit::{VolumesAtRisk, WrittenRevisions};
 use crate::pb::errors;
 use crate::pb::etcdserverpb::{
     DeleteRangeRequest, DeleteRangeResponse, RangeRequest, RangeResponse,
@@ -28,8 +28,8 @@ pub(super) fn run(
     args: &DelArgs,
     Deletion { selector, condition, .. }: &Deletion,
     request: DeleteRangeRequest,
-    session: &Session,
-    context: &mut Context,
+    session: &CtlSession,
+    context: &mut CtlContext,
 ) -> Result<(), Error> {
     let client = session.client_with_timeout();
     let range = [&request.key[..], &request.range_end];
@@ -61,7 +61,7 @@ fn decide(
     request: &DeleteRangeRequest,
     mut findings: Findings,
     client: &Client,
-    session: &Session,
+    session: &CtlSession,
 ) -> Result<Approved, Error> {
     let Consent { yes, can_ask, .. } = args.consent();
     let is_range = !request.range_end.is_empty();
@@ -80,17 +80,17 @@ fn decide(
 /// Deletes a range, and prints the undo even if the outcome is unknown.
 fn delete_range(
     args: &DelArgs,
-    selector: &Selector,
+    selector: &KeySelector,
     request: DeleteRangeRequest,
     _: Approved,
-    session: &Session,
-    context: &mut Context,
+    session: &CtlSession,
+    context: &mut CtlContext,
 ) -> Result<(), Error> {
     let client = &session.client_with_timeout();
     let undo = UndoCommand::new(selector, &args.keys.objects, context);
     let read_at = current_revision(&request, client, session)?;
-    let interrupt = Interrupt::listen(session)?;
-    let mut written = Written::default();
+    let interrupt = BulkInterrupt::listen(session)?;
+    let mut written = WrittenRevisions::default();
     let mut response = DeleteRangeResponse::default();
     let sent = interrupt.run(async {
         let deletion = client.delete_range(request);
@@ -106,13 +106,13 @@ fn delete_range(
     let ending = Ending {
         session,
         interrupt: &interrupt,
-        kind: Kind::Deletion,
+        kind: BulkKind::Deletion,
         undo: &undo,
         keep_after: None,
         earlier_runs: &EarlierRuns::default(),
         read_at,
         written: &written,
-        tally: Tally { done: response.deleted.unsigned_abs(), total: None },
+        tally: BulkTally { done: response.deleted.unsigned_abs(), total: None },
     };
     let result = sent.and_then(|sent| sent.map_err(|error| session.explain_request(error)));
     ending.report(result, || show(args, &response, session, context))
@@ -122,7 +122,7 @@ fn delete_range(
 fn current_revision(
     request: &DeleteRangeRequest,
     client: &Client,
-    session: &Session,
+    session: &CtlSession,
 ) -> Result<Option<i64>, Error> {
     let read = RangeRequest { count_only: true, ..RangeRequest::new(&request.key) };
     match session.block_on(client.range(read)) {
@@ -136,8 +136,8 @@ fn current_revision(
 fn show(
     args: &DelArgs,
     response: &DeleteRangeResponse,
-    session: &Session,
-    context: &mut Context,
+    session: &CtlSession,
+    context: &mut CtlContext,
 ) -> Result<(), Error> {
     context.show(&session.output, response)?;
     context.out.flush()?;
@@ -157,8 +157,8 @@ fn range_to_delete(request: &DeleteRangeRequest) -> RangeRequest {
 async fn list_keys(
     request: &DeleteRangeRequest,
     client: &Client,
-    session: &Session,
-    context: &mut Context,
+    session: &CtlSession,
+    context: &mut CtlContext,
 ) -> Result<(), Error> {
     let keys = RangeRequest { keys_only: true, ..range_to_delete(request) };
     let mut pages = client.pages(keys, None).expect("the range is in ascending key order");
@@ -172,7 +172,7 @@ async fn list_keys(
 }
 
 /// Names the range, the cluster and the first keys.
-fn question(args: &DelArgs, first: &RangeResponse, session: &Session) -> String {
+fn question(args: &DelArgs, first: &RangeResponse, session: &CtlSession) -> String {
     let key = quoted(args.args[0].as_bytes());
     let range = match args.args.get(1) {
         Some(end) => format!("from {key} up to {}", quoted(end.as_bytes())),

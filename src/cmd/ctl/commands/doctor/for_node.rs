@@ -1,14 +1,14 @@
 //! Runs the cluster checks for `ekutl doctor`, and tells how one member fares in them.
 
-use super::report::Report;
+use super::report::ClusterDoctorReport;
 use super::{DEFAULT_SAMPLE, examine};
 use crate::base::excerpt::Url;
 use crate::client::{Cause, Failure};
-use crate::cmd::ctl::session::Context;
+use crate::cmd::ctl::session::CtlContext;
 use crate::deployment::server_config::Flag;
-use crate::deployment::{Access, Settings, Target, accepts};
-use crate::doctor::cluster::{HashPolicy, Member, SurveyOptions, urgency};
-use crate::doctor::node::{Answer, Reply};
+use crate::deployment::{AccessTarget, MemberAccess, MemberSettings, accepts};
+use crate::doctor::cluster::{HashPolicy, SurveyOptions, SurveyedMember, urgency};
+use crate::doctor::node::{MemberAnswer, MemberReply};
 use crate::ops::v2_api::read_health_alarm;
 use crate::pb::errors;
 
@@ -25,7 +25,10 @@ struct Connection {
 
 /// Runs the checks of `ekctl doctor`. Variables and saved contexts could lead to another cluster,
 /// so they do not apply.
-pub(in crate::cmd) fn ask_member(settings: &Settings, access: &Access<'_>) -> Answer {
+pub(in crate::cmd) fn ask_member(
+    settings: &MemberSettings,
+    access: &MemberAccess<'_>,
+) -> MemberAnswer {
     let connection = Connection {
         is_direct: settings.workload.is_none() && !settings.is_wrapped,
         has_ca: access.uses_tls && access.ca.is_some(),
@@ -40,7 +43,7 @@ pub(in crate::cmd) fn ask_member(settings: &Settings, access: &Access<'_>) -> An
         upgrade: None,
     };
     let mut failures = Vec::new();
-    let mut answer = match examine(options, &mut Context::for_member(access), &mut failures) {
+    let mut answer = match examine(options, &mut CtlContext::for_member(access), &mut failures) {
         Ok(report) => answer(&report, connection),
         Err(error) => {
             let text = error.diagnostic().reason();
@@ -50,28 +53,31 @@ pub(in crate::cmd) fn ask_member(settings: &Settings, access: &Access<'_>) -> An
             let needs_login = denials
                 .iter()
                 .any(|it| error.is(it) || error.is(&it.replace("etcdserver", "auth")));
-            let reply =
-                if needs_login { Reply::NoAccess(text) } else { failed(cause, text, connection) };
+            let reply = if needs_login {
+                MemberReply::NoAccess(text)
+            } else {
+                failed(cause, text, connection)
+            };
             let alarm = if needs_login { read_alarm(settings, access) } else { None };
-            Answer { reply, checks: Vec::new(), needs_login, alarm, failed_urls: Vec::new() }
+            MemberAnswer { reply, checks: Vec::new(), needs_login, alarm, failed_urls: Vec::new() }
         }
     };
-    if answer.needs_login || matches!(answer.reply, Reply::Status { .. }) {
+    if answer.needs_login || matches!(answer.reply, MemberReply::Status { .. }) {
         answer.failed_urls = try_advertised_urls(settings, access);
     }
     answer
 }
 
 /// Returns the advertised URLs that fail while the local one answers. This needs no login.
-fn try_advertised_urls(settings: &Settings, access: &Access<'_>) -> Vec<(Url, Cause)> {
+fn try_advertised_urls(settings: &MemberSettings, access: &MemberAccess<'_>) -> Vec<(Url, Cause)> {
     // The addresses of a container or a Pod are not those of this machine.
-    let Target::Endpoint(local) = &access.target else { return Vec::new() };
+    let AccessTarget::Endpoint(local) = &access.target else { return Vec::new() };
     let mut urls = settings.urls(Flag::AdvertiseClientUrls);
     urls.retain(|url| (url.is_http() || url.is_https()) && url.address() != local.address());
     if urls.is_empty() {
         return Vec::new();
     }
-    let Ok(session) = Context::for_member(access).connect() else { return Vec::new() };
+    let Ok(session) = CtlContext::for_member(access).connect() else { return Vec::new() };
     let failure_at = |url: &Url| {
         let port = session.client.at(&url.address()).wait_for_ready(false);
         let error = session.block_on(port.within(session.timeout()).view()).err()?;
@@ -91,46 +97,50 @@ fn try_advertised_urls(settings: &Settings, access: &Access<'_>) -> Vec<(Url, Ca
     failed
 }
 
-fn read_alarm(settings: &Settings, access: &Access<'_>) -> Option<&'static str> {
-    let session = Context::for_member(access).connect().ok()?;
+fn read_alarm(settings: &MemberSettings, access: &MemberAccess<'_>) -> Option<&'static str> {
+    let session = CtlContext::for_member(access).connect().ok()?;
     let client = session.client.within(session.timeout());
     let port = access.metrics_url.as_ref().map_or(client.clone(), |it| client.at(&it.address()));
     session.block_on(read_health_alarm(&client, &port, settings.v2_api()))
 }
 
-fn failed(cause: Option<&Cause>, text: String, connection: Connection) -> Reply {
+fn failed(cause: Option<&Cause>, text: String, connection: Connection) -> MemberReply {
     match cause {
-        Some(Cause::Silent(_) | Cause::Pending(_) | Cause::Unanswered(_)) => Reply::None(text),
+        Some(Cause::Silent(_) | Cause::Pending(_) | Cause::Unanswered(_)) => {
+            MemberReply::None(text)
+        }
         Some(Cause::Refused | Cause::ConnectTimedOut(_)) if connection.is_direct => {
-            Reply::None(text)
+            MemberReply::None(text)
         }
         Some(cause) if cause.is_bad_client_certificate() && connection.has_accepted_certificate => {
-            Reply::Rejected(text)
+            MemberReply::Rejected(text)
         }
         // etcd applies its revocation list after the handshake, and then closes the connection.
         Some(Cause::Lost(_)) if connection.is_direct && connection.has_accepted_certificate => {
-            Reply::Rejected(text)
+            MemberReply::Rejected(text)
         }
         Some(Cause::Tls(_) | Cause::HandshakeClosed | Cause::Lost(_) | Cause::SpeaksPlaintext)
             if connection.is_direct && connection.has_ca =>
         {
-            Reply::FailedHandshake(text)
+            MemberReply::FailedHandshake(text)
         }
-        Some(cause) if cause.is_tls_failure() => Reply::NoAccess(text),
-        _ => Reply::NoConnection(text),
+        Some(cause) if cause.is_tls_failure() => MemberReply::NoAccess(text),
+        _ => MemberReply::NoConnection(text),
     }
 }
 
-fn answer(report: &Report, connection: Connection) -> Answer {
+fn answer(report: &ClusterDoctorReport, connection: Connection) -> MemberAnswer {
     let members = &report.survey.members;
-    let is_own = |member: &&Member| match report.routes.target() {
+    let is_own = |member: &&SurveyedMember| match report.routes.target() {
         Some(target) => member.endpoint.exact() == target.endpoint(),
         None => member.is_seed,
     };
     let reply = match members.iter().find(is_own).map(|own| (own, &own.state)) {
-        None => Reply::NoAccess("the cluster that answers does not list this member".to_owned()),
+        None => {
+            MemberReply::NoAccess("the cluster that answers does not list this member".to_owned())
+        }
         Some((own, Err(reason))) => failed(own.cause.as_ref(), reason.clone(), connection),
-        Some((own, Ok(state))) => Reply::Status {
+        Some((own, Ok(state))) => MemberReply::Status {
             id: own.id,
             serves: state.serves()
                 && report.findings.iter().all(|it| !it.removes.contains(&own.id)),
@@ -145,5 +155,5 @@ fn answer(report: &Report, connection: Connection) -> Answer {
     findings.sort_by_key(|finding| urgency(finding));
     let checks = findings.into_iter().map(|it| report.for_shell(it)).collect();
     let needs_login = report.survey.needs_login();
-    Answer { reply, checks, needs_login, alarm: None, failed_urls: Vec::new() }
+    MemberAnswer { reply, checks, needs_login, alarm: None, failed_urls: Vec::new() }
 }

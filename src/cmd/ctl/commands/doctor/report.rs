@@ -4,22 +4,22 @@ use std::io::{self, IsTerminal as _, Write};
 
 use serde_json::{Value, json};
 
-use crate::base::container::Routes;
+use crate::base::container::WorkloadRoutes;
 use crate::base::excerpt::Url;
 use crate::cmd::ctl::globals::Globals;
 use crate::cmd::output::{
     Color, OutputOptions, Show, ShowError, fit, humanize, single_line, table,
 };
-use crate::doctor::cluster::{self, Finding, Member, Survey};
-use crate::doctor::repair::{Fix, Kind, Procedure, Route};
-use crate::doctor::{self, Severity};
-use crate::ops::survey::Roles;
+use crate::doctor::cluster::{self, ClusterFinding, ClusterSurvey, SurveyedMember};
+use crate::doctor::repair::{CommandRoute, Fix, Procedure, StepKind};
+use crate::doctor::{self, DoctorSeverity};
+use crate::ops::survey::RaftRoles;
 
-pub(super) struct Report {
-    pub(super) survey: Survey,
-    pub(super) routes: Routes,
+pub(super) struct ClusterDoctorReport {
+    pub(super) survey: ClusterSurvey,
+    pub(super) routes: WorkloadRoutes,
     pub(super) metrics_urls: Vec<Url>,
-    pub(super) findings: Vec<Finding>,
+    pub(super) findings: Vec<ClusterFinding>,
     /// The connection settings from all sources.
     pub(super) settings: Globals,
     /// Those from the command line, which override a context.
@@ -28,20 +28,20 @@ pub(super) struct Report {
     pub(super) lists_all_checks: bool,
 }
 
-impl Report {
-    pub(super) fn severity(&self) -> Severity {
-        self.findings.iter().map(|finding| finding.severity).fold(Severity::Ok, Ord::max)
+impl ClusterDoctorReport {
+    pub(super) fn severity(&self) -> DoctorSeverity {
+        self.findings.iter().map(|finding| finding.severity).fold(DoctorSeverity::Ok, Ord::max)
     }
 
     /// Returns `finding` with its commands formatted for a shell.
-    pub(super) fn for_shell(&self, finding: &Finding) -> doctor::Finding {
+    pub(super) fn for_shell(&self, finding: &ClusterFinding) -> doctor::DoctorFinding {
         let use_context = self.can_use_context(finding);
         let route = |fix: &Fix, via: &[u64]| self.route(fix, via, use_context);
         finding.clone().map(|plan| plan.finish(&route))
     }
 
     /// Returns the flags with which the command of `fix` reaches the members with the IDs `via`.
-    fn route(&self, fix: &Fix, via: &[u64], use_context: bool) -> Route {
+    fn route(&self, fix: &Fix, via: &[u64], use_context: bool) -> CommandRoute {
         let via = via.iter().filter_map(|id| self.survey.member(*id));
         // `--member` cannot select a member that has formed another cluster.
         let is_listed = via.clone().all(|member| member.state.is_ok());
@@ -68,18 +68,18 @@ impl Report {
         }
         let flags: Vec<_> =
             flags.iter().map(|flag| crate::base::text::shell::quote(flag)).collect();
-        Route { target: flags.join(" "), ..Route::default() }
+        CommandRoute { target: flags.join(" "), ..CommandRoute::default() }
     }
 
     /// A context stops working when the last member that it leads to is removed.
-    fn can_use_context(&self, finding: &Finding) -> bool {
+    fn can_use_context(&self, finding: &ClusterFinding) -> bool {
         if self.settings.context.is_empty() {
             return false;
         }
         let removes_members = !finding.removes.is_empty();
-        let stays = |member: &Member| !finding.removes.contains(&member.id);
+        let stays = |member: &SurveyedMember| !finding.removes.contains(&member.id);
         if let Some(target) = self.routes.target() {
-            let is_target = |member: &Member| member.endpoint.exact() == target.endpoint();
+            let is_target = |member: &SurveyedMember| member.endpoint.exact() == target.endpoint();
             return !removes_members
                 || self.survey.members.iter().any(|member| is_target(member) && stays(member));
         }
@@ -105,7 +105,7 @@ impl Report {
     }
 
     /// Returns the member's name if that is enough for `--member`, and otherwise its ID.
-    fn selector(&self, member: &Member) -> String {
+    fn selector(&self, member: &SurveyedMember) -> String {
         let is_plain = member.name.chars().all(|c| c.is_ascii_alphanumeric() || "-_.".contains(c));
         let uses = self.survey.members.iter().filter(|other| other.name == member.name).count();
         if is_plain && uses == 1 { member.name.clone() } else { format!("{:x}", member.id) }
@@ -122,7 +122,7 @@ impl Report {
             return writeln!(out, "{}", Color::Success.paint("No check found a problem."));
         };
         let color = color_of(first.severity);
-        let problems = self.findings.iter().filter(|it| it.severity > Severity::Ok).count();
+        let problems = self.findings.iter().filter(|it| it.severity > DoctorSeverity::Ok).count();
         if is_terminal && problems == 1 {
             return writeln!(out, "{}", color.paint("One check found a problem."));
         }
@@ -133,7 +133,7 @@ impl Report {
     /// Writes a finding and the steps of its repair.
     fn write_finding(
         &self,
-        finding: &Finding,
+        finding: &ClusterFinding,
         width: usize,
         out: &mut dyn Write,
     ) -> io::Result<()> {
@@ -146,9 +146,9 @@ impl Report {
         for (at, step) in repair.iter().flat_map(Procedure::steps).enumerate() {
             let label = if at == 0 {
                 "hint:"
-            } else if matches!(step.kind, Kind::Option) {
+            } else if matches!(step.kind, StepKind::Option) {
                 "option:"
-            } else if matches!(step.kind, Kind::Note) {
+            } else if matches!(step.kind, StepKind::Note) {
                 "note:"
             } else if has_commands && step.is_manual() {
                 "by hand:"
@@ -166,7 +166,7 @@ impl Report {
         Ok(())
     }
 
-    fn finding_json(&self, finding: &Finding) -> Value {
+    fn finding_json(&self, finding: &ClusterFinding) -> Value {
         let repair = self.for_shell(finding).repair;
         let mut steps = repair.iter().flat_map(Procedure::steps);
         let first = steps.next();
@@ -182,7 +182,7 @@ impl Report {
     }
 }
 
-impl Show for Report {
+impl Show for ClusterDoctorReport {
     fn simple(&self, _: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
         let is_terminal = io::stdout().is_terminal();
         let width = fit::terminal_width().unwrap_or(usize::MAX);
@@ -198,7 +198,7 @@ impl Show for Report {
         let (folded, listed): (Vec<_>, Vec<_>) = self
             .findings
             .iter()
-            .partition(|it| folds && it.severity <= Severity::Ok && it.repair.is_none());
+            .partition(|it| folds && it.severity <= DoctorSeverity::Ok && it.repair.is_none());
         for finding in &listed {
             self.write_finding(finding, width, out)?;
         }
@@ -206,7 +206,7 @@ impl Show for Report {
             if !listed.is_empty() {
                 writeln!(out)?;
             }
-            let passed = folded.iter().filter(|it| it.severity == Severity::Ok).count();
+            let passed = folded.iter().filter(|it| it.severity == DoctorSeverity::Ok).count();
             let skipped = folded.len() - passed;
             let text = format!("{passed} passed, {skipped} skipped. --all lists them.");
             fit::paragraph(out, "Other checks: ", &text, width)?;
@@ -223,7 +223,7 @@ impl Show for Report {
     }
 
     fn json(&self, _: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
-        let finding_json = |finding: &Finding| self.finding_json(finding);
+        let finding_json = |finding: &ClusterFinding| self.finding_json(finding);
         let roles = self.survey.roles();
         let report = json!({
             "status": self.severity().name(),
@@ -238,16 +238,20 @@ impl Show for Report {
     }
 }
 
-fn color_of(severity: Severity) -> Color {
+fn color_of(severity: DoctorSeverity) -> Color {
     match severity {
-        Severity::Skipped => Color::Faint,
-        Severity::Ok => Color::Success,
-        Severity::Warning => Color::Warning,
-        Severity::Error => Color::Failure,
+        DoctorSeverity::Skipped => Color::Faint,
+        DoctorSeverity::Ok => Color::Success,
+        DoctorSeverity::Warning => Color::Warning,
+        DoctorSeverity::Error => Color::Failure,
     }
 }
 
-fn write_members(members: &[Member], roles: &Roles, out: &mut dyn Write) -> io::Result<()> {
+fn write_members(
+    members: &[SurveyedMember],
+    roles: &RaftRoles,
+    out: &mut dyn Write,
+) -> io::Result<()> {
     let mut headings =
         vec!["member", "endpoint", "role", "version", "size", "in use", "quota", "lag"];
     let mut rows: Vec<_> = members.iter().map(|it| member_row(it, roles)).collect();
@@ -258,7 +262,7 @@ fn write_members(members: &[Member], roles: &Roles, out: &mut dyn Write) -> io::
     table::borderless(out, &headings, &rows)
 }
 
-fn role(member: &Member, roles: &Roles) -> &'static str {
+fn role(member: &SurveyedMember, roles: &RaftRoles) -> &'static str {
     match &member.state {
         Err(_) => "unreachable",
         Ok(_) if member.is_leader() => "leader",
@@ -267,7 +271,7 @@ fn role(member: &Member, roles: &Roles) -> &'static str {
     }
 }
 
-fn member_row(member: &Member, roles: &Roles) -> Vec<String> {
+fn member_row(member: &SurveyedMember, roles: &RaftRoles) -> Vec<String> {
     let size = |bytes: i64| humanize(bytes.try_into().unwrap_or(0));
     let details = member.state.as_ref().map(|state| {
         [
@@ -288,7 +292,7 @@ fn member_row(member: &Member, roles: &Roles) -> Vec<String> {
     identity.into_iter().chain(details.unwrap_or_default()).collect()
 }
 
-fn member_json(member: &Member, roles: &Roles) -> Value {
+fn member_json(member: &SurveyedMember, roles: &RaftRoles) -> Value {
     let state = member.state.as_ref().ok();
     json!({
         "id": format!("{:x}", member.id),

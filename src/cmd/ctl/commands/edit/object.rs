@@ -9,7 +9,7 @@ use crate::cmd::Error;
 use crate::cmd::analysis::k8s::{explain_defects, explain_encoding};
 use crate::cmd::output::yaml;
 use crate::keys::kubernetes::{
-    Defect, Editable, encode, json_object, parse_object, validate_value,
+    Editable, ObjectDefect, encode, json_object, parse_object, validate_value,
 };
 use crate::pb::mvccpb::KeyValue;
 
@@ -72,7 +72,7 @@ impl<'a> StoredObject<'a> {
         let key = &self.pair.key;
         let [before, after] = [&self.pair.value[..], &value].map(|it| validate_value(key, it));
         for field in ["/apiVersion", "/kind", "/metadata/namespace", "/metadata/name"] {
-            let is_wrong = |defects: &[Defect]| defects.iter().any(|it| it.concerns(field));
+            let is_wrong = |defects: &[ObjectDefect]| defects.iter().any(|it| it.concerns(field));
             let is_repaired = is_wrong(&before) && !is_wrong(&after);
             if old.pointer(field) != new.pointer(field) && !is_repaired {
                 let rule = "a Kubernetes object must keep its apiVersion, kind, namespace and name";
@@ -90,7 +90,11 @@ impl<'a> StoredObject<'a> {
 }
 
 /// Rejects a value that has a defect which the old one lacked. Returns the defects that remain.
-pub(super) fn check_defects(key: &[u8], old: &[u8], new: &[u8]) -> Result<Vec<Defect>, Diagnostic> {
+pub(super) fn check_defects(
+    key: &[u8],
+    old: &[u8],
+    new: &[u8],
+) -> Result<Vec<ObjectDefect>, Diagnostic> {
     let before = validate_value(key, old);
     let (remaining, added): (Vec<_>, Vec<_>) =
         validate_value(key, new).into_iter().partition(|defect| before.contains(defect));

@@ -3,7 +3,7 @@
 use crate::base::go::flags::quoted;
 use crate::client::{Client, RangeReader};
 use crate::cmd::Error;
-use crate::cmd::ctl::session::{Context, Session};
+use crate::cmd::ctl::session::{CtlContext, CtlSession};
 use crate::cmd::output::{OutputOptions, RangeWriter};
 use crate::pb::errors;
 use crate::pb::etcdserverpb::RangeRequest;
@@ -14,8 +14,8 @@ pub(crate) async fn show(
     page_size: u64,
     output: OutputOptions,
     client: &Client,
-    session: &Session,
-    context: &mut Context,
+    session: &CtlSession,
+    context: &mut CtlContext,
 ) -> Result<bool, Error> {
     let page_size = i64::try_from(page_size).ok().filter(|size| *size > 0);
     let open = RangeReader::open(client, request, page_size);

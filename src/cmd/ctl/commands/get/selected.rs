@@ -4,10 +4,10 @@ use crate::client::prefix_end;
 use crate::cmd::Error;
 use crate::cmd::analysis::Get;
 use crate::cmd::ctl::long_replay::FOR_GET;
-use crate::cmd::ctl::session::{Context, Session};
+use crate::cmd::ctl::session::{CtlContext, CtlSession};
 use crate::cmd::output::OutputOptions;
 use crate::inspect::GetRequest;
-use crate::keys::analysis::Selector;
+use crate::keys::analysis::KeySelector;
 use crate::ops::analysis::ClusterSource;
 use crate::pb::etcdserverpb::RangeRequest;
 use crate::store::{End, KeyRange};
@@ -15,11 +15,11 @@ use crate::store::{End, KeyRange};
 /// Prints the keys of `selector`, or else of `range`. Returns whether any was found.
 pub(super) fn show(
     range: &RangeRequest,
-    selector: Option<Selector>,
+    selector: Option<KeySelector>,
     deleted: bool,
     output: OutputOptions,
-    session: &Session,
-    context: &mut Context,
+    session: &CtlSession,
+    context: &mut CtlContext,
 ) -> Result<bool, Error> {
     let selector = &selector.unwrap_or_else(|| enclosing(range));
     let explain = |error| session.explain_read(error, selector);
@@ -41,15 +41,15 @@ pub(super) fn show(
 }
 
 /// Returns the key or the longest prefix that contains the range. The user must be able to read it.
-fn enclosing(RangeRequest { key, range_end, .. }: &RangeRequest) -> Selector {
+fn enclosing(RangeRequest { key, range_end, .. }: &RangeRequest) -> KeySelector {
     let end = KeyRange::new(key, range_end).end;
     if end == End::One {
-        return Selector::key(key);
+        return KeySelector::key(key);
     }
     let covers = |prefix: &&[u8]| match (KeyRange::new(prefix, &prefix_end(prefix)).end, end) {
         (End::Before(limit), End::Before(end)) => end <= limit,
         (limit, _) => limit == End::Open,
     };
     let mut prefixes = (1..=key.len()).rev().map(|length| &key[..length]);
-    Selector::prefix(prefixes.find(covers).unwrap_or_default())
+    KeySelector::prefix(prefixes.find(covers).unwrap_or_default())
 }

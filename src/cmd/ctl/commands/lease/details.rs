@@ -7,9 +7,9 @@ use serde_json::json;
 
 use crate::client::{self, Client, Code, Pipeline};
 use crate::cmd::analysis::SummaryFormat;
-use crate::cmd::ctl::session::Context;
+use crate::cmd::ctl::session::CtlContext;
 use crate::cmd::output::fields::lease_hex;
-use crate::cmd::output::{Format, table};
+use crate::cmd::output::{OutputFormat, table};
 use crate::cmd::{Error, Exit};
 use crate::pb::etcdserverpb::LeaseTimeToLiveRequest;
 
@@ -23,13 +23,13 @@ struct Lease {
     key_count: Option<usize>,
 }
 
-pub(super) fn list(context: &mut Context) -> Result<(), Error> {
+pub(super) fn list(context: &mut CtlContext) -> Result<(), Error> {
     let session = context.connect()?;
     let format = SummaryFormat::of(session.output.format);
     let client = session.client_with_timeout();
     let leases = session.run(read_all(&client));
     let leases = leases.map_err(|failure| failure.with_exit(Exit::BadConnection))?;
-    if session.output.format == Format::Ndjson {
+    if session.output.format == OutputFormat::Ndjson {
         return Ok(leases
             .iter()
             .try_for_each(|lease| writeln!(context.out, "{}", json!(lease)))?);

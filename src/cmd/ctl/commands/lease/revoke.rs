@@ -5,15 +5,15 @@ use std::io::Write;
 
 use super::{id_of, parse_id};
 use crate::client::Client;
-use crate::cmd::ctl::session::{Context, Rpc, Session};
-use crate::cmd::output::Format;
+use crate::cmd::ctl::session::{CtlContext, CtlSession, RpcName};
+use crate::cmd::output::OutputFormat;
 use crate::cmd::output::fields::lease_hex;
-use crate::cmd::output::lease::Revoked;
+use crate::cmd::output::lease::RevokedLease;
 use crate::cmd::{Error, Exit, Mode};
 use crate::pb::errors;
 use crate::pb::etcdserverpb::LeaseRevokeRequest;
 
-pub(super) fn run(args: &[OsString], context: &mut Context) -> Result<(), Error> {
+pub(super) fn run(args: &[OsString], context: &mut CtlContext) -> Result<(), Error> {
     if context.mode == Mode::Native && args.len() > 1 {
         return revoke_each(args, context);
     }
@@ -22,9 +22,9 @@ pub(super) fn run(args: &[OsString], context: &mut Context) -> Result<(), Error>
     let client = session.client_with_deadline(context.deadline());
     let revoked =
         revoke(id, &client, &session).map_err(|failure| failure.under("failed to revoke lease"))?;
-    if session.output.format == Format::Protobuf {
+    if session.output.format == OutputFormat::Protobuf {
         // etcdctl fails here too, because its response type is not a protobuf message.
-        return Err(Error::with(Exit::Unsupported, Revoked::unmarshalled(&revoked.response)));
+        return Err(Error::with(Exit::Unsupported, RevokedLease::unmarshalled(&revoked.response)));
     }
     context.show(&session.output, &revoked)
 }
@@ -32,7 +32,7 @@ pub(super) fn run(args: &[OsString], context: &mut Context) -> Result<(), Error>
 /// Continues after a failure that concerns only one lease, and stops at any other.
 ///
 /// A failed write to stdout is reported at the end, so that `| head` cannot stop the command halfway.
-fn revoke_each(args: &[OsString], context: &mut Context) -> Result<(), Error> {
+fn revoke_each(args: &[OsString], context: &mut CtlContext) -> Result<(), Error> {
     let ids: Result<Vec<_>, _> = args.iter().map(parse_id).collect();
     let ids = ids.map_err(|error| error.map_diagnostic(|it| it.note("no lease was revoked")))?;
     let session = context.connect()?;
@@ -55,14 +55,18 @@ fn revoke_each(args: &[OsString], context: &mut Context) -> Result<(), Error> {
 }
 
 /// Flushes, so that the line keeps its place among the errors of other leases.
-fn print(revoked: &Revoked, session: &Session, context: &mut Context) -> Result<(), Error> {
+fn print(
+    revoked: &RevokedLease,
+    session: &CtlSession,
+    context: &mut CtlContext,
+) -> Result<(), Error> {
     context.show(&session.output, revoked)?;
     Ok(context.out.flush()?)
 }
 
-fn revoke(id: i64, client: &Client, session: &Session) -> Result<Revoked, Error> {
+fn revoke(id: i64, client: &Client, session: &CtlSession) -> Result<RevokedLease, Error> {
     let request = client.lease_revoke(LeaseRevokeRequest { id });
-    Ok(Revoked { id, response: session.run_logged(Rpc::LEASE_REVOKE, request)? })
+    Ok(RevokedLease { id, response: session.run_logged(RpcName::LEASE_REVOKE, request)? })
 }
 
 fn note_untried(error: Error, count: usize) -> Error {

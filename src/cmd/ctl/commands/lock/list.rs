@@ -5,9 +5,9 @@ use std::io::{self, Write};
 use std::os::unix::ffi::OsStrExt;
 
 use crate::client::{self, Client, Pipeline};
-use crate::cmd::ctl::session::Context;
+use crate::cmd::ctl::session::CtlContext;
 use crate::cmd::output::printable_bytes;
-use crate::cmd::output::{Format, OutputOptions, Show, ShowError, json, table};
+use crate::cmd::output::{OutputFormat, OutputOptions, Show, ShowError, json, table};
 use crate::cmd::{Error, formats};
 use crate::pb::etcdserverpb::range_request::{SortOrder, SortTarget};
 use crate::pb::etcdserverpb::{LeaseTimeToLiveRequest, RangeRequest};
@@ -47,7 +47,7 @@ pub(in crate::cmd) fn definition() -> clap::Command {
         .arg(formats::summary())
 }
 
-pub(crate) fn run(args: &[OsString], context: &mut Context) -> Result<(), Error> {
+pub(crate) fn run(args: &[OsString], context: &mut CtlContext) -> Result<(), Error> {
     let prefix = match args {
         [] => b"".to_vec(),
         [prefix] => prefix.as_bytes().to_vec(),
@@ -74,8 +74,8 @@ pub(crate) fn run(args: &[OsString], context: &mut Context) -> Result<(), Error>
         Ok::<_, Error>(found)
     })?;
     let mut output = session.output;
-    if output.format == Format::Simple && context.out.is_terminal() && !found.is_empty() {
-        output.format = Format::Table;
+    if output.format == OutputFormat::Simple && context.out.is_terminal() && !found.is_empty() {
+        output.format = OutputFormat::Table;
     }
     context.show(&output, &Contenders(found))
 }
@@ -225,7 +225,7 @@ mod tests {
     fn piped_row_has_every_column() {
         let found = Vec::from_iter(contender(pair("a/5", 5, 7)));
         let mut out = Vec::new();
-        OutputOptions::of(Format::Simple).show(&Contenders(found), &mut out).unwrap();
+        OutputOptions::of(OutputFormat::Simple).show(&Contenders(found), &mut out).unwrap();
         assert_eq!(out, b"a, held, 5, 0s, 7, \n");
     }
 }

@@ -13,12 +13,14 @@ use crate::client;
 use crate::client::members::{display_name, reason};
 use crate::cmd::ctl::catch_up;
 use crate::cmd::ctl::findings::Findings;
-use crate::cmd::ctl::session::{Context, Session};
+use crate::cmd::ctl::session::{CtlContext, CtlSession};
 use crate::cmd::output::{OutputOptions, Show, single_line, warn};
 use crate::cmd::parser::NATIVE_ONLY;
 use crate::cmd::{Error, Exit};
-use crate::ops::membership::{Forecast, Observation, Presence, Proposal, Risk, Upgrade, observe};
-use crate::ops::survey::{Readiness, Roles};
+use crate::ops::membership::{
+    ClusterObservation, Forecast, MembershipRisk, ProposedChange, RaftPresence, Upgrade, observe,
+};
+use crate::ops::survey::{RaftRoles, Readiness};
 
 const CANNOT_TELL: &str = "cannot tell whether the change is safe";
 
@@ -61,10 +63,10 @@ impl CheckArgs {
     /// quorum needs `until` that time.
     pub(super) fn run(
         &self,
-        proposal: Proposal<'_>,
+        proposal: ProposedChange<'_>,
         until: Option<Instant>,
-        session: &Session,
-        context: &mut Context,
+        session: &CtlSession,
+        context: &mut CtlContext,
     ) -> Result<ControlFlow<(), Skipped>, Error> {
         if self.force && self.if_safe {
             return Err(Error::usage("--force and --if-safe cannot be used together"));
@@ -98,22 +100,24 @@ impl CheckArgs {
 }
 
 fn examine(
-    proposal: Proposal<'_>,
+    proposal: ProposedChange<'_>,
     metrics_urls: &[Url],
     until: Option<Instant>,
     is_requested: bool,
-    session: &Session,
-) -> Result<Observation, client::Error> {
+    session: &CtlSession,
+) -> Result<ClusterObservation, client::Error> {
     let client = session.client.within(session.timeout()).wait_for_ready(false);
     let check = async || observe(&client, metrics_urls).await;
     // `--wait` also gives a member time to start, as it does when etcd rejects the change.
     let awaits_start = match proposal {
-        Proposal::Promote(_) => true,
-        Proposal::Remove(_) => !is_requested,
+        ProposedChange::Promote(_) => true,
+        ProposedChange::Remove(_) => !is_requested,
         _ => false,
     };
     let may_improve = |forecast: Forecast| {
-        let lacks_member = |risk: &Risk| matches!(risk, Risk::LosesQuorum | Risk::FailedLearner(_));
+        let lacks_member = |risk: &MembershipRisk| {
+            matches!(risk, MembershipRisk::LosesQuorum | MembershipRisk::FailedLearner(_))
+        };
         forecast.needs_catch_up() || (awaits_start && forecast.risks.iter().any(lacks_member))
     };
     session.block_on(catch_up::repeat(until, check, |cluster| match cluster {
@@ -123,17 +127,17 @@ fn examine(
 }
 
 struct Report<'a> {
-    proposal: Proposal<'a>,
+    proposal: ProposedChange<'a>,
     forecast: Forecast,
 }
 
 impl<'a> Report<'a> {
     /// Returns the report for `--dry-run` or `--if-safe`, which fail if the check does.
     fn on_request(
-        proposal: Proposal<'a>,
+        proposal: ProposedChange<'a>,
         metrics_urls: &[Url],
         until: Option<Instant>,
-        session: &Session,
+        session: &CtlSession,
     ) -> Result<Self, Error> {
         session.block_on(session.wait_until_ready())?;
         let cluster = examine(proposal, metrics_urls, until, true, session).map_err(|error| {
@@ -145,17 +149,19 @@ impl<'a> Report<'a> {
 
     /// Returns the report of a check that the user did not ask for, whose failure stops nothing.
     fn by_default(
-        proposal: Proposal<'a>,
-        cluster: Result<Observation, client::Error>,
+        proposal: ProposedChange<'a>,
+        cluster: Result<ClusterObservation, client::Error>,
     ) -> Result<Self, Skipped> {
         let cluster = cluster.map_err(|error| Skipped(Some(reason(&error))))?;
         let forecast =
             Forecast::new(&cluster, proposal).map_err(|it| Skipped(Some(it.to_string())))?;
         match forecast.risks.first() {
             // An election may end in time. Otherwise the change fails with its own explanation.
-            Some(Risk::NoLeader) => Err(Skipped(Some("no endpoint served a read in time".into()))),
+            Some(MembershipRisk::NoLeader) => {
+                Err(Skipped(Some("no endpoint served a read in time".into())))
+            }
             // etcd rejects this itself.
-            Some(Risk::DuplicateUrl { .. }) => Err(Skipped::default()),
+            Some(MembershipRisk::DuplicateUrl { .. }) => Err(Skipped::default()),
             _ => Ok(Self { proposal, forecast }),
         }
     }
@@ -165,15 +171,16 @@ impl<'a> Report<'a> {
     }
 
     /// Returns whether a risk stops the change without `--if-safe`.
-    fn is_harm(&self, risk: &Risk) -> bool {
+    fn is_harm(&self, risk: &MembershipRisk) -> bool {
         match risk {
-            Risk::Zombie(_)
-            | Risk::BreaksLearner(_)
-            | Risk::FailedLearner(_)
-            | Risk::Corrupt(_) => true,
+            MembershipRisk::Zombie(_)
+            | MembershipRisk::BreaksLearner(_)
+            | MembershipRisk::FailedLearner(_)
+            | MembershipRisk::Corrupt(_) => true,
             // Scripts grow a cluster by adding a voter, and then starting it.
-            Risk::LosesQuorum | Risk::BrokenLinks(_) => {
-                self.forecast.changes_voters && !matches!(self.proposal, Proposal::AddVoter(_))
+            MembershipRisk::LosesQuorum | MembershipRisk::BrokenLinks(_) => {
+                self.forecast.changes_voters
+                    && !matches!(self.proposal, ProposedChange::AddVoter(_))
             }
             _ => false,
         }
@@ -186,7 +193,7 @@ impl<'a> Report<'a> {
             let finding = self.explain(risk);
             if if_safe || self.is_harm(risk) {
                 findings.refuse(finding);
-            } else if matches!(risk, Risk::StillConnected { .. }) {
+            } else if matches!(risk, MembershipRisk::StillConnected { .. }) {
                 findings.warn(finding.text.into());
             } else {
                 findings.warn(finding);
@@ -231,61 +238,63 @@ impl<'a> Report<'a> {
         )))
     }
 
-    fn explain(&self, risk: &Risk) -> Diagnostic {
+    fn explain(&self, risk: &MembershipRisk) -> Diagnostic {
         let forecast = &self.forecast;
         let running = forecast.most_ready() + forecast.lagging().len();
         match risk {
-            Risk::NoLeader => {
+            MembershipRisk::NoLeader => {
                 Diagnostic::new("no endpoint has a working leader, and the change needs a quorum")
                     .hint("run `ekctl doctor`")
             }
-            Risk::LosesQuorum if forecast.voters.is_empty() => {
+            MembershipRisk::LosesQuorum if forecast.voters.is_empty() => {
                 Diagnostic::new("the change leaves no voter")
             }
-            Risk::LosesQuorum if running >= forecast.quorum() => Diagnostic::new(format!(
-                "{}, so the change leaves {} of {} up to date, but a quorum needs {}",
-                catch_up::describe(&forecast.lagging()),
-                forecast.most_ready(),
-                count(forecast.voters.len() as u64, "voter"),
-                forecast.quorum()
-            ))
-            .hint(match self.proposal {
-                Proposal::Update(..) => "try again when the voters have caught up",
-                _ => catch_up::advise(&forecast.lagging()),
-            }),
-            Risk::LosesQuorum => Diagnostic::new(format!(
+            MembershipRisk::LosesQuorum if running >= forecast.quorum() => {
+                Diagnostic::new(format!(
+                    "{}, so the change leaves {} of {} up to date, but a quorum needs {}",
+                    catch_up::describe(&forecast.lagging()),
+                    forecast.most_ready(),
+                    count(forecast.voters.len() as u64, "voter"),
+                    forecast.quorum()
+                ))
+                .hint(match self.proposal {
+                    ProposedChange::Update(..) => "try again when the voters have caught up",
+                    _ => catch_up::advise(&forecast.lagging()),
+                })
+            }
+            MembershipRisk::LosesQuorum => Diagnostic::new(format!(
                 "the change leaves {running} of {} running, but a quorum needs {}",
                 count(forecast.voters.len() as u64, "voter"),
                 forecast.quorum()
             ))
             .hint(match self.proposal {
-                Proposal::AddVoter(_) if running + 1 < forecast.voters.len() => {
+                ProposedChange::AddVoter(_) if running + 1 < forecast.voters.len() => {
                     "first repair the voters that are down, and then use --learner"
                 }
-                Proposal::AddVoter(_) => {
+                ProposedChange::AddVoter(_) => {
                     "add the member with --learner, start it, and then promote it"
                 }
-                Proposal::Promote(_) => {
+                ProposedChange::Promote(_) => {
                     "first start the members that are down; `ekctl doctor` names them"
                 }
                 _ => "first repair the voters that are down; `ekctl doctor` prints the steps",
             }),
-            Risk::BrokenLinks(links) => Diagnostic::new(format!(
+            MembershipRisk::BrokenLinks(links) => Diagnostic::new(format!(
                 "the change leaves voters that cannot elect a leader, because {}",
                 single_line(links)
             ))
             .hint("first check the firewalls, routes and certificates between their peer URLs"),
-            Risk::StillConnected { name, can_stop } => Diagnostic::new(format!(
+            MembershipRisk::StillConnected { name, can_stop } => Diagnostic::new(format!(
                 "{} is still connected to the other members",
                 single_line(name)
             ))
             .hint(self.hint_for_connected(*can_stop)),
-            Risk::BreaksLearner(name) => Diagnostic::new(format!(
+            MembershipRisk::BreaksLearner(name) => Diagnostic::new(format!(
                 "{} is a learner, and this etcd release would list it as a voter that never votes",
                 single_line(name)
             ))
             .hint("remove it, and add it again with --learner and the new URLs"),
-            Risk::DuplicateUrl { owner, has_started } => {
+            MembershipRisk::DuplicateUrl { owner, has_started } => {
                 let hint = if *has_started {
                     "`ekctl member list` shows the peer URLs"
                 } else {
@@ -295,23 +304,23 @@ impl<'a> Report<'a> {
                 Diagnostic::new(format!("{} already has that peer URL", single_line(owner)))
                     .hint(hint)
             }
-            Risk::FailedLearner(name) => Diagnostic::new(format!(
+            MembershipRisk::FailedLearner(name) => Diagnostic::new(format!(
                 "the learner {} is down or behind, so as a voter it would count as a failure",
                 single_line(name)
             ))
             .hint(
                 "start it, and pass --wait 10m while it catches up; `ekctl doctor` shows its state",
             ),
-            Risk::Corrupt(names) => Diagnostic::new(format!(
+            MembershipRisk::Corrupt(names) => Diagnostic::new(format!(
                 "the change relies on the vote of {}, which a CORRUPT alarm puts in doubt",
                 single_line(names)
             ))
             .hint(catch_up::CORRUPT_HINT),
-            Risk::Downgrading => {
+            MembershipRisk::Downgrading => {
                 Diagnostic::new("a downgrade is in progress, so a new member cannot start")
                     .hint("finish the downgrade first; `ekctl doctor` shows how to cancel it")
             }
-            Risk::Zombie(name) => Diagnostic::new(format!(
+            MembershipRisk::Zombie(name) => Diagnostic::new(format!(
                 "{} is listed, but the leader's raft status lacks it; changing this zombie \
                  member can crash every member of etcd 3.6",
                 single_line(name)
@@ -324,13 +333,13 @@ impl<'a> Report<'a> {
         let forecast = &self.forecast;
         if can_stop {
             "stop it first; if you did, you stopped a copy of it or another member"
-        } else if forecast.risks.iter().any(|risk| matches!(risk, Risk::BrokenLinks(_))) {
+        } else if forecast.risks.iter().any(|risk| matches!(risk, MembershipRisk::BrokenLinks(_))) {
             "keep it running until the other voters can reach each other"
-        } else if forecast.risks.iter().any(|risk| matches!(risk, Risk::Corrupt(_))) {
+        } else if forecast.risks.iter().any(|risk| matches!(risk, MembershipRisk::Corrupt(_))) {
             "keep it running until the corrupt member is replaced"
         } else if !forecast.lagging().is_empty() {
             "keep it running until the other voters have caught up"
-        } else if forecast.voters.iter().all(|it| it.presence == Presence::Connected) {
+        } else if forecast.voters.iter().all(|it| it.presence == RaftPresence::Connected) {
             "keep it running, because the quorum needs it; if it is the right member, make the \
              change without --if-safe"
         } else {
@@ -362,7 +371,7 @@ impl Show for Report<'_> {
         writeln!(out, "Voters after the change: {names}")?;
         writeln!(out, "Quorum: {}", self.forecast.quorum())?;
         for name in mislisted {
-            writeln!(out, "{} {}.", single_line(name), Roles::MISLISTED)?;
+            writeln!(out, "{} {}.", single_line(name), RaftRoles::MISLISTED)?;
         }
         if let Some(warning) = self.warning() {
             writeln!(out, "Warning: {warning}")?;
@@ -383,21 +392,21 @@ impl Show for Report<'_> {
             json!({
                 "id": voter.member.as_ref().map(|member| format!("{:x}", member.id)),
                 "name": voter.member.as_ref().map(|member| &member.name),
-                "is_connected": (voter.presence != Presence::Unknown).then_some(voter.presence == Presence::Connected),
+                "is_connected": (voter.presence != RaftPresence::Unknown).then_some(voter.presence == RaftPresence::Connected),
                 "is_up_to_date": (voter.readiness != Readiness::Unknown).then_some(voter.readiness == Readiness::Ready),
             })
         });
         let risks = self.forecast.risks.iter().map(|risk| {
             let kind = match risk {
-                Risk::NoLeader => "no-leader",
-                Risk::LosesQuorum | Risk::BrokenLinks(_) => "loses-quorum",
-                Risk::StillConnected { .. } => "still-connected",
-                Risk::Zombie(_) => "zombie",
-                Risk::Downgrading => "downgrading",
-                Risk::FailedLearner(_) => "failed-learner",
-                Risk::Corrupt(_) => "corrupt-voter",
-                Risk::BreaksLearner(_) => "breaks-learner",
-                Risk::DuplicateUrl { .. } => "duplicate-peer-url",
+                MembershipRisk::NoLeader => "no-leader",
+                MembershipRisk::LosesQuorum | MembershipRisk::BrokenLinks(_) => "loses-quorum",
+                MembershipRisk::StillConnected { .. } => "still-connected",
+                MembershipRisk::Zombie(_) => "zombie",
+                MembershipRisk::Downgrading => "downgrading",
+                MembershipRisk::FailedLearner(_) => "failed-learner",
+                MembershipRisk::Corrupt(_) => "corrupt-voter",
+                MembershipRisk::BreaksLearner(_) => "breaks-learner",
+                MembershipRisk::DuplicateUrl { .. } => "duplicate-peer-url",
             };
             json!({ "kind": kind, "message": self.explain(risk).text })
         });

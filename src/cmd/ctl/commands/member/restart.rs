@@ -17,10 +17,10 @@ use crate::cmd::Error;
 use crate::cmd::ctl::args::Stop;
 use crate::cmd::ctl::catch_up::reject_placeholder;
 use crate::cmd::ctl::findings::Findings;
-use crate::cmd::ctl::session::{Context, Setup};
+use crate::cmd::ctl::session::{CtlContext, Setup};
 use crate::cmd::output::single_line;
 use crate::deployment::load_workload;
-use crate::deployment::storage::Storage;
+use crate::deployment::storage::DataPersistence;
 use crate::ops::restart::{RestartEvent, RestartOptions, RollingRestart};
 use crate::pb::etcdserverpb::Member;
 
@@ -42,7 +42,7 @@ pub(crate) struct RestartArgs {
     args: Vec<OsString>,
 }
 
-pub(super) fn run(args: &RestartArgs, context: &mut Context) -> Result<(), Error> {
+pub(super) fn run(args: &RestartArgs, context: &mut CtlContext) -> Result<(), Error> {
     let (names, command) = split_at_dash(&args.args, &context.words);
     if command.is_empty() && !args.dry_run {
         return Err(Error::usage("the command that restarts a member is missing").hint(
@@ -116,7 +116,9 @@ fn refuse_volatile_storage(members: &[Member], setup: &Setup) -> Result<(), Erro
         let Some(service) = setup.routes.service_of(member) else { continue };
         let settings = load_workload(&service.workload);
         let data = settings.ok().and_then(|settings| settings.own_data_dir());
-        if let Storage::Volatile(kind) = Storage::of(&service.workload, data.as_deref()) {
+        if let DataPersistence::Volatile(kind) =
+            DataPersistence::of(&service.workload, data.as_deref())
+        {
             let name = single_line(&display_name(member));
             let text = format!("the data of {name} is on {kind}, so a restart can erase it");
             findings.refuse(Diagnostic::new(text).hint("if your command keeps it, pass --force"));

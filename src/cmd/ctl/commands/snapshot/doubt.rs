@@ -16,10 +16,10 @@ use crate::base::diagnostic::Diagnostic;
 use crate::cmd::input::{InputArgs, environment};
 use crate::cmd::output::{warn, write_note};
 use crate::cmd::{Error, Exit};
-use crate::ops::snapshot_source::{Choice, Flaw};
+use crate::ops::snapshot_source::{ChosenEndpoint, SourceFlaw};
 
 /// Returns the path for a doubtful snapshot, and the result of the command that saves it.
-pub(super) fn place(path: &Path, choice: &Choice) -> (PathBuf, Result<(), Error>) {
+pub(super) fn place(path: &Path, choice: &ChosenEndpoint) -> (PathBuf, Result<(), Error>) {
     let Some(reason) = reason_to_keep(path, choice.revision) else {
         let doubt = Error::with(Exit::Conflict, "the snapshot was saved, but it is doubtful")
             .hint("to accept a doubtful snapshot with exit code 0, pass --force, which also replaces a newer file");
@@ -56,9 +56,9 @@ fn is_vacant(path: &Path) -> bool {
 }
 
 /// Prints why the snapshot may be unsound, or which members were avoided. Returns the warning.
-pub(super) fn report(choice: &Choice) -> Option<String> {
+pub(super) fn report(choice: &ChosenEndpoint) -> Option<String> {
     let hint = "`ekctl doctor` shows the state of the members";
-    let Choice { endpoint, avoided, .. } = choice;
+    let ChosenEndpoint { endpoint, avoided, .. } = choice;
     if choice.flaw.is_none() && !avoided.is_empty() {
         write_note(format_args!(
             "{}; the snapshot comes from {endpoint}, and `ekctl doctor` shows whether its data is right",
@@ -70,11 +70,11 @@ pub(super) fn report(choice: &Choice) -> Option<String> {
         ));
     }
     let warning = match choice.flaw.as_ref()? {
-        Flaw::NotChecked(question) => Diagnostic::new(format!("not checked: {question}")),
-        Flaw::AnyMember(reason) | Flaw::MayBeOutdated(reason) => {
+        SourceFlaw::NotChecked(question) => Diagnostic::new(format!("not checked: {question}")),
+        SourceFlaw::AnyMember(reason) | SourceFlaw::MayBeOutdated(reason) => {
             Diagnostic::new(format!("the snapshot may be outdated: {reason}")).hint(hint)
         }
-        Flaw::MayBeCorrupt(sign) => {
+        SourceFlaw::MayBeCorrupt(sign) => {
             Diagnostic::new(format!("the snapshot may be corrupt: {sign}")).hint(hint)
         }
     };

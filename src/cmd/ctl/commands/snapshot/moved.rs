@@ -5,7 +5,7 @@ use std::os::unix::ffi::OsStrExt;
 
 use crate::base::text::shell::quote;
 use crate::cmd::Error;
-use crate::cmd::ctl::session::Context;
+use crate::cmd::ctl::session::CtlContext;
 
 /// The flags of the commands that moved from etcdctl to etcdutl after 3.5.
 #[derive(Debug, clap::Args)]
@@ -33,7 +33,7 @@ pub(crate) struct MovedArgs {
 }
 
 /// Returns the error for the subcommand `name`. Its command has none of the connection flags.
-pub(super) fn explain(name: &str, args: &MovedArgs, context: &Context) -> Error {
+pub(super) fn explain(name: &str, args: &MovedArgs, context: &CtlContext) -> Error {
     let mut files = args.args.clone();
     if files.is_empty() {
         files.push("FILE".into());

@@ -6,28 +6,28 @@
 use std::path::{Path, PathBuf};
 
 use crate::client::members::header;
-use crate::cmd::ctl::session::Session;
+use crate::cmd::ctl::session::CtlSession;
 use crate::cmd::input::{self, WalChoice};
 use crate::cmd::output::warn;
 use crate::cmd::{Error, Exit, Mode};
-use crate::format::input::{Error as InputError, Options};
+use crate::format::input::{Error as InputError, InputOptions};
 use crate::inspect::{self, Opening, StatusError};
 use crate::ops::kept_snapshot::keep;
-use crate::ops::snapshot_source::Choice;
+use crate::ops::snapshot_source::ChosenEndpoint;
 use crate::ops::survey::for_probes;
 
 /// Gives a local file a second name if its revision is higher than the source's. Returns that name.
 pub(super) fn keep_if_newer(
     path: &Path,
-    source: &Choice,
-    session: &Session,
+    source: &ChosenEndpoint,
+    session: &CtlSession,
 ) -> Result<Option<PathBuf>, Error> {
     if path == "-" || !path.is_file() {
         return Ok(None);
     }
     let name = path.display();
     // These options have no identity, so a nightly job writes no decrypted copy.
-    let old = match read_revision(path, Options::default()) {
+    let old = match read_revision(path, InputOptions::default()) {
         Ok(Some(old)) if old > source.revision => old,
         Ok(_) => return Ok(None),
         Err(error) => {
@@ -51,13 +51,14 @@ pub(super) fn keep_if_newer(
 }
 
 /// Returns `None` if the file is encrypted, damaged or no snapshot.
-pub(super) fn read_revision(path: &Path, options: Options) -> Result<Option<i64>, InputError> {
-    let open =
-        |options: &Options| input::open_for_checks(path, options, WalChoice::Unused, Mode::Native);
+pub(super) fn read_revision(path: &Path, options: InputOptions) -> Result<Option<i64>, InputError> {
+    let open = |options: &InputOptions| {
+        input::open_for_checks(path, options, WalChoice::Unused, Mode::Native)
+    };
     let opened = match open(&options) {
         // A container can lack a usable TMPDIR, but the save needs room beside the file anyway.
         Err(error) if error.is_io() && path.is_file() => {
-            open(&Options { temporary: path.with_file_name("."), ..options })
+            open(&InputOptions { temporary: path.with_file_name("."), ..options })
         }
         opened => opened,
     };

@@ -9,10 +9,10 @@ use std::path::Path;
 use super::SaveArgs;
 use crate::base::text::shell::quote_path;
 use crate::cmd::Error;
-use crate::cmd::ctl::session::Context;
+use crate::cmd::ctl::session::CtlContext;
 
 /// Fails if the arguments ask for a series of snapshots. `context` must be configured.
-pub(super) fn reject(args: &SaveArgs, path: &Path, context: &Context) -> Result<(), Error> {
+pub(super) fn reject(args: &SaveArgs, path: &Path, context: &CtlContext) -> Result<(), Error> {
     let is_directory =
         (path != "-" && path.is_dir()) || path.as_os_str().as_bytes().ends_with(b"/");
     if !is_directory && args.keep.is_none() {

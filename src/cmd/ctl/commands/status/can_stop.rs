@@ -11,10 +11,10 @@ use crate::base::excerpt::Url;
 use crate::base::text::count;
 use crate::client::members::{display_name, select};
 use crate::cmd::ctl::catch_up;
-use crate::cmd::ctl::session::{Context, Session};
+use crate::cmd::ctl::session::{CtlContext, CtlSession};
 use crate::cmd::output::{single_line, warn};
 use crate::cmd::{Error, Exit};
-use crate::ops::membership::{Observation, observe};
+use crate::ops::membership::{ClusterObservation, observe};
 use crate::ops::survey::METRICS_HINT;
 use crate::pb::etcdserverpb::Member;
 
@@ -22,8 +22,8 @@ pub(super) fn run(
     wanted: &str,
     until: Option<Instant>,
     metrics_urls: &[Url],
-    session: &Session,
-    context: &mut Context,
+    session: &CtlSession,
+    context: &mut CtlContext,
 ) -> Result<(), Error> {
     let cluster = examine(wanted, until, metrics_urls, session)
         .map_err(|error| error.with_exit(Exit::BadConnection))?;
@@ -47,13 +47,13 @@ fn examine(
     wanted: &str,
     until: Option<Instant>,
     metrics_urls: &[Url],
-    session: &Session,
-) -> Result<Observation, Error> {
+    session: &CtlSession,
+) -> Result<ClusterObservation, Error> {
     catch_up::reject_placeholder(session)?;
     let client = session.client_with_timeout().wait_for_ready(false);
     let check = async || observe(&client, metrics_urls).await;
     let has_repeated = Cell::new(false);
-    let may_improve = |cluster: &Observation, id| {
+    let may_improve = |cluster: &ClusterObservation, id| {
         // A member that has only just started may not have served its metrics.
         let lacks_links = cluster.doubt_about_links(id).is_some();
         if !cluster.can_stop(id) || (lacks_links && cluster.sees_links(id)) {
@@ -73,7 +73,7 @@ fn examine(
 
 /// Returns the sentence that allows the stop, or the refusal.
 pub(in crate::cmd::ctl::commands) fn decide(
-    cluster: &Observation,
+    cluster: &ClusterObservation,
     member: &Member,
 ) -> Result<String, Error> {
     let id = member.id;
@@ -126,7 +126,7 @@ pub(in crate::cmd::ctl::commands) fn decide(
 }
 
 fn to_json(
-    cluster: &Observation,
+    cluster: &ClusterObservation,
     member: &Member,
     can_stop: bool,
     unchecked: Option<String>,

@@ -9,18 +9,18 @@ use crate::base::text::count;
 use crate::client::members::header;
 use crate::cmd::output::{Color, fit, humanize, single_line, table};
 use crate::ops::space::{QUOTA_WARNING_PERCENT, quota_percent};
-use crate::ops::survey::{Activity, METRICS_HINT, MemberView, Overview, Roles};
+use crate::ops::survey::{ClusterOverview, METRICS_HINT, MemberActivity, MemberView, RaftRoles};
 
-pub(super) struct Report<'o> {
-    pub(super) overview: &'o Overview,
+pub(super) struct ClusterStatusReport<'o> {
+    pub(super) overview: &'o ClusterOverview,
     /// With `--watch`, one item per member.
-    pub(super) activity: Option<Vec<Activity>>,
+    pub(super) activity: Option<Vec<MemberActivity>>,
     pub(super) settings: Option<Settings<'o>>,
 }
 
-impl Report<'_> {
+impl ClusterStatusReport<'_> {
     pub(super) fn write_text(&self, title: &str, out: &mut dyn Write) -> io::Result<()> {
-        let Overview { time, cluster_id, members, .. } = self.overview;
+        let ClusterOverview { time, cluster_id, members, .. } = self.overview;
         let width = fit::terminal_width().unwrap_or(usize::MAX);
         write!(out, "{} (cluster {cluster_id:x})", Color::Heading.paint(single_line(title)))?;
         match self.activity {
@@ -122,7 +122,7 @@ impl Report<'_> {
         match member.answer.as_ref().map(|answer| answer.status.leader) {
             Err(why) => Some(why.clone()),
             Ok(_) if self.overview.roles.mislisted.contains(&member.id) => {
-                Some(format!("it {}", Roles::MISLISTED))
+                Some(format!("it {}", RaftRoles::MISLISTED))
             }
             Ok(0) => Some("it has no leader".to_owned()),
             Ok(own) => match self.overview.leader().filter(|newest| *newest != own) {
@@ -137,8 +137,14 @@ impl Report<'_> {
     }
 
     fn notes(&self) -> Vec<String> {
-        let Overview { members, list_error, is_outside, foreign_endpoints, metrics_errors, .. } =
-            self.overview;
+        let ClusterOverview {
+            members,
+            list_error,
+            is_outside,
+            foreign_endpoints,
+            metrics_errors,
+            ..
+        } = self.overview;
         let mut notes = Vec::from_iter(
             list_error.iter().map(|why| format!("Cannot list the other members: {why}")),
         );
@@ -223,7 +229,7 @@ impl Report<'_> {
     }
 }
 
-fn role(member: &MemberView, roles: &Roles) -> &'static str {
+fn role(member: &MemberView, roles: &RaftRoles) -> &'static str {
     match member.status() {
         None => "unreachable",
         Some(status) if status.leader == member.id => "leader",
@@ -236,7 +242,7 @@ fn response_seconds(member: &MemberView) -> Option<f64> {
     member.answer.as_ref().ok().map(|answer| answer.response_time.as_secs_f64())
 }
 
-fn activity_row((member, activity): (&MemberView, &Activity)) -> Vec<String> {
+fn activity_row((member, activity): (&MemberView, &MemberActivity)) -> Vec<String> {
     cells(
         member,
         [

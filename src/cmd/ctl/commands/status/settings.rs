@@ -6,12 +6,12 @@ use std::io::{self, Write};
 use futures_util::future::join_all;
 use serde_json::{Map, Value, json};
 
-use crate::base::excerpt::{Excerpt, Origin};
+use crate::base::excerpt::{Excerpt, TextOrigin};
 use crate::client::Client;
 use crate::cmd::output::{Color, fit, single_line};
-use crate::deployment::CommandLine;
+use crate::deployment::EtcdCommandLine;
 use crate::deployment::server_config::may_show_value;
-use crate::ops::survey::{MemberView, Overview, fetch_arguments};
+use crate::ops::survey::{ClusterOverview, MemberView, fetch_arguments};
 
 const LEGEND: &str =
     "* marks a setting that differs. ETCD_* variables and configuration files are not visible.";
@@ -42,7 +42,7 @@ pub(super) struct Settings<'o> {
 }
 
 impl<'o> Settings<'o> {
-    pub(super) async fn read(client: &Client, overview: &'o Overview) -> Self {
+    pub(super) async fn read(client: &Client, overview: &'o ClusterOverview) -> Self {
         let members: Vec<_> = overview.members.iter().filter(|it| it.answer.is_ok()).collect();
         let lines =
             join_all(members.iter().map(async |it| fetch_arguments(&it.probe(client)).await)).await;
@@ -58,7 +58,7 @@ impl<'o> Settings<'o> {
             if !own.is_empty() {
                 gates.push((member, own));
             }
-            match arguments.map(|words| CommandLine::parse(&words)) {
+            match arguments.map(|words| EtcdCommandLine::parse(&words)) {
                 Ok(line) => {
                     if line.has("config-file") {
                         notes.push(format!(
@@ -163,7 +163,7 @@ impl Setting<'_> {
 
     fn redact(&self, value: &str) -> String {
         if self.kind != Kind::Flag || may_show_value(&self.name) {
-            Excerpt::new(value, Origin::Setting).to_string()
+            Excerpt::new(value, TextOrigin::Setting).to_string()
         } else {
             "(hidden)".to_owned()
         }

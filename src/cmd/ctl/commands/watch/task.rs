@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use tokio::sync::{Notify, mpsc, oneshot};
 
-use super::Target;
+use super::WatchTarget;
 use crate::base::diagnostic::Diagnostic;
 use crate::base::go::flags::quoted;
 use crate::client::{Client, WatchError};
@@ -40,7 +40,7 @@ pub(super) struct Task {
     pub(super) client: Client,
     /// The settings of the watch. `target` has its keys.
     pub(super) request: WatchCreateRequest,
-    pub(super) target: Target,
+    pub(super) target: WatchTarget,
     pub(super) only: Option<EventType>,
     pub(super) command: Vec<OsString>,
     pub(super) resync: bool,

@@ -16,10 +16,10 @@ use crate::base::calendar::{Timestamp, utc_minute};
 use crate::base::excerpt::Url;
 use crate::base::sha256::Sha256;
 use crate::cmd::analysis::escape;
-use crate::cmd::analysis::tables::{self, Cell, Table, shorten};
+use crate::cmd::analysis::tables::{self, AnalysisTable, Cell, shorten};
 use crate::cmd::output::escape_controls;
 use crate::cmd::utl::analysis::top::figures;
-use crate::inspect::analysis::{Overview, Top};
+use crate::inspect::analysis::{DatabaseOverview, Top};
 use crate::inspect::verify::Finding;
 use crate::keys::analysis::TreeNode;
 
@@ -40,7 +40,7 @@ pub(super) struct Page<'a> {
     pub(super) written: SystemTime,
     pub(super) verdict: &'static str,
     pub(super) findings: &'a [Finding],
-    pub(super) overview: &'a Overview,
+    pub(super) overview: &'a DatabaseOverview,
     /// Replaces temporary paths in a message.
     pub(super) display: &'a dyn Fn(&str) -> String,
 }
@@ -129,11 +129,11 @@ impl Page<'_> {
         shorten(escape_controls(&text).into_owned(), MAX_MESSAGE_CHARS)
     }
 
-    fn findings_table(&self) -> Table {
+    fn findings_table(&self) -> AnalysisTable {
         let mut findings: Vec<_> = self.findings.iter().collect();
         findings.sort_by_key(|finding| Reverse(finding.severity));
         let rows = findings.iter().take(MAX_ROWS).map(|found| [Cell::Text(self.message(found))]);
-        Table::new("Verify", ["finding"], rows).out_of(findings.len())
+        AnalysisTable::new("Verify", ["finding"], rows).out_of(findings.len())
     }
 
     fn write_space(&self, f: &mut Formatter<'_>, top: &Top) -> fmt::Result {
@@ -171,7 +171,7 @@ impl Page<'_> {
     }
 
     fn write_cluster(&self, f: &mut Formatter<'_>) -> fmt::Result {
-        let Overview { members, alarms, leases, lease_count, .. } = self.overview;
+        let DatabaseOverview { members, alarms, leases, lease_count, .. } = self.overview;
         let text = |text: &str| Cell::Text(shorten(escape(text.as_bytes()), MAX_MESSAGE_CHARS));
         let rows = members.iter().take(MAX_ROWS).map(|member| {
             let role = if member.is_learner { "learner" } else { "voter" };
@@ -180,30 +180,38 @@ impl Page<'_> {
             [format!("{:x}", member.id).as_str(), &member.name, role, &peer, &client].map(text)
         });
         let headings = ["ID", "name", "role", "peer URLs", "client URLs"];
-        write_table(f, &Table::new("Members", headings, rows).out_of(members.len()), "wide")?;
+        write_table(
+            f,
+            &AnalysisTable::new("Members", headings, rows).out_of(members.len()),
+            "wide",
+        )?;
 
         let rows = leases.iter().map(|lease| {
             let id = text(&format!("{:016x}", lease.id));
             [id, Cell::Count(lease.ttl.unsigned_abs()), Cell::Count(lease.keys)]
         });
-        let table = Table::new("Leases", ["ID", "granted TTL (seconds)", "keys"], rows);
+        let table = AnalysisTable::new("Leases", ["ID", "granted TTL (seconds)", "keys"], rows);
         write_table(f, &table.out_of(*lease_count), "")?;
 
         let rows = alarms.iter().take(MAX_ROWS).map(|alarm| {
             [text(&format!("{:x}", alarm.member_id)), text(alarm.alarm().as_str_name())]
         });
-        write_table(f, &Table::new("Alarms", ["member", "alarm"], rows).out_of(alarms.len()), "")
+        write_table(
+            f,
+            &AnalysisTable::new("Alarms", ["member", "alarm"], rows).out_of(alarms.len()),
+            "",
+        )
     }
 }
 
-fn write_table(f: &mut Formatter<'_>, table: &Table, class: &str) -> fmt::Result {
+fn write_table(f: &mut Formatter<'_>, table: &AnalysisTable, class: &str) -> fmt::Result {
     write_table_with_nodes(f, table, class, &[])
 }
 
 /// `nodes` has the treemap node of each row. The script uses it to follow the zoom.
 fn write_table_with_nodes(
     f: &mut Formatter<'_>,
-    table: &Table,
+    table: &AnalysisTable,
     class: &str,
     nodes: &[usize],
 ) -> fmt::Result {

@@ -7,8 +7,10 @@
 use super::History;
 use crate::base::causes::CauseId;
 use crate::deployment::server_log::Time;
-use crate::deployment::server_log::collect::fact::{Proof, Sighting, StartStep, Subject, Symptom};
-use crate::deployment::server_log::report::{Phase, SettingChange, Span};
+use crate::deployment::server_log::collect::fact::{
+    ProblemSubject, Proof, Sighting, StartStep, Symptom,
+};
+use crate::deployment::server_log::report::{LogSpan, ProblemPhase, SettingChange};
 
 /// After a change of one of these settings, the earlier data is not this member's.
 const IDENTITY: [&str; 3] = ["data-dir", "initial-advertise-peer-urls", "initial-cluster"];
@@ -70,9 +72,10 @@ impl History<'_> {
                 None => leader.term < old_term,
             };
         if is_new_cluster && !self.roster.interleaved {
-            let span = Span { last: time, ..self.events[process.event].span.clone() };
-            let symptom = Symptom::new(Subject::new(CauseId::EmptyCluster, None), Proof::Direct);
-            self.problem(member, Phase::Running, symptom, &span, false);
+            let span = LogSpan { last: time, ..self.events[process.event].span.clone() };
+            let symptom =
+                Symptom::new(ProblemSubject::new(CauseId::EmptyCluster, None), Proof::Direct);
+            self.problem(member, ProblemPhase::Running, symptom, &span, false);
         }
     }
 }

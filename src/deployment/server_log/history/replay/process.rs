@@ -4,15 +4,15 @@ use std::collections::BTreeMap;
 
 use super::{EARLIER_PROCESS, History, MAX_SKEW, State};
 use crate::base::causes::CauseId;
-use crate::base::excerpt::{Excerpt, Origin};
+use crate::base::excerpt::{Excerpt, TextOrigin};
 use crate::deployment::server_log::MAX_TRANSFERS;
 use crate::deployment::server_log::Time;
 use crate::deployment::server_log::attribute::members::only;
 use crate::deployment::server_log::collect::fact::{
-    Exit, ExitSource, Fact, Proof, StartStep, Subject, Symptom,
+    ExitSource, LogFact, LoggedExit, ProblemSubject, Proof, StartStep, Symptom,
 };
-use crate::deployment::server_log::history::settings::Logged;
-use crate::deployment::server_log::report::{EventKind, Phase, Span, Start};
+use crate::deployment::server_log::history::settings::LoggedSettings;
+use crate::deployment::server_log::report::{EventKind, LogSpan, ProblemPhase, Start};
 
 /// The fatal records that can follow another fatal record of the same process.
 const ECHOES: [&str; 2] = ["listener failed", "execute job failed"];
@@ -22,7 +22,7 @@ impl History<'_> {
         self.roster.members[member].last_start.as_mut().map(update);
     }
 
-    fn new_process(&mut self, member: usize, span: &Span, follows_gap: bool) {
+    fn new_process(&mut self, member: usize, span: &LogSpan, follows_gap: bool) {
         let process = &mut self.processes[member];
         process.is_down_on_purpose |= process.state == State::Unknown && !follows_gap;
         process.starts += 1;
@@ -68,16 +68,16 @@ impl History<'_> {
         member: usize,
         step: StartStep,
         version: Option<&String>,
-        span: &Span,
+        span: &LogSpan,
     ) {
         let state = self.processes[member].state;
         if !matches!(state, State::Starting(earlier) if earlier < step) {
             let follows_gap = self.follows_gap(member, span.first);
             if follows_gap {
-                let subject = Subject::new(CauseId::UnloggedStop, None);
+                let subject = ProblemSubject::new(CauseId::UnloggedStop, None);
                 self.problem(
                     member,
-                    Phase::Exit,
+                    ProblemPhase::Exit,
                     Symptom::new(subject, Proof::Direct),
                     span,
                     false,
@@ -120,11 +120,11 @@ impl History<'_> {
         self.end_transfer(member);
         self.episodes.end(time, |episode| {
             use CauseId::{LockedData, NoLeader, NotJoined};
-            let Subject { kind, peer, .. } = episode.symptom.subject;
+            let ProblemSubject { kind, peer, .. } = episode.symptom.subject;
             let is_evicted = kind == CauseId::Eviction
                 && peer.and_then(|id| self.roster.find(id)) == Some(member);
             let blocks_start = matches!(kind, LockedData | NoLeader | NotJoined);
-            episode.member == member && (episode.phase != Phase::Running || blocks_start)
+            episode.member == member && (episode.phase != ProblemPhase::Running || blocks_start)
                 || is_evicted
         });
     }
@@ -149,16 +149,16 @@ impl History<'_> {
         self.update_start(member, |start| start.receiving_since = None);
     }
 
-    pub(super) fn follow_defragmentation(&mut self, member: usize, fact: &Fact, time: Time) {
+    pub(super) fn follow_defragmentation(&mut self, member: usize, fact: &LogFact, time: Time) {
         // These records do not name their member, so a mixed log cannot pair them.
         let can_begin = !self.roster.interleaved && !self.options.is_late(time);
         let since = &mut self.roster.members[member].defragmenting_since;
         match fact {
-            Fact::DefragStart if can_begin => _ = since.get_or_insert(time),
-            Fact::DefragEnd
-            | Fact::Event(EventKind::Defragmented)
-            | Fact::Start { .. }
-            | Fact::Exit(_) => *since = None,
+            LogFact::DefragStart if can_begin => _ = since.get_or_insert(time),
+            LogFact::DefragEnd
+            | LogFact::Event(EventKind::Defragmented)
+            | LogFact::Start { .. }
+            | LogFact::Exit(_) => *since = None,
             _ => {}
         }
     }
@@ -168,14 +168,14 @@ impl History<'_> {
         start.is_some_and(|start| start.receiving_since.is_some())
     }
 
-    pub(super) fn stop(&mut self, member: usize, text: String, span: &Span) {
+    pub(super) fn stop(&mut self, member: usize, text: String, span: &LogSpan) {
         let process = &mut self.processes[member];
         process.state = State::Stopped;
         process.is_down_on_purpose = true;
         process.down_at = Some(span.first);
         // With inexact clocks, the peers seem to notice the stop before it happens.
         self.episodes.expect(|episode| {
-            let Subject { kind, peer, .. } = episode.symptom.subject;
+            let ProblemSubject { kind, peer, .. } = episode.symptom.subject;
             kind == CauseId::UnreachablePeer
                 && span.first.since(episode.span.first) <= MAX_SKEW
                 && peer.and_then(|id| self.roster.find(id)) == Some(member)
@@ -184,7 +184,7 @@ impl History<'_> {
         self.event(member, EventKind::Stopped, text, span);
     }
 
-    pub(super) fn exit(&mut self, member: usize, exit: &Exit, span: &Span) {
+    pub(super) fn exit(&mut self, member: usize, exit: &LoggedExit, span: &LogSpan) {
         let is_echo = self.processes[member].is_ending(span.first)
             && (matches!(
                 exit.source,
@@ -194,16 +194,18 @@ impl History<'_> {
             (State::Exited, _) if is_echo => return,
             // After a clean stop, etcd sends the signal to itself again.
             (State::Stopped, ExitSource::Systemd) if !exit.detail.contains("KILL") => return,
-            (State::Starting(StartStep::Process), _) => Phase::FailedStart,
-            (State::Starting(_), _) if exit.kind != CauseId::InvalidSettings => Phase::FailedStart,
+            (State::Starting(StartStep::Process), _) => ProblemPhase::FailedStart,
+            (State::Starting(_), _) if exit.kind != CauseId::InvalidSettings => {
+                ProblemPhase::FailedStart
+            }
             (_, ExitSource::Startup) => {
                 self.new_process(member, span, false);
-                Phase::FailedStart
+                ProblemPhase::FailedStart
             }
-            _ => Phase::Exit,
+            _ => ProblemPhase::Exit,
         };
         let meaning = exit.kind.entry().meaning;
-        if phase == Phase::FailedStart {
+        if phase == ProblemPhase::FailedStart {
             let event = &mut self.events[self.processes[member].event];
             event.kind = EventKind::FailedStart;
             event.text = format!("failed to start: {meaning}");
@@ -222,10 +224,11 @@ impl History<'_> {
                 let is_peer =
                     |other: &usize| cluster(member).is_none() || cluster(*other) == cluster(member);
                 if let Some(forced) = only(forced.filter(is_peer)) {
-                    let symptom = Symptom::new(Subject::new(CauseId::Eviction, id), Proof::Direct);
-                    self.problem(forced, Phase::Running, symptom, span, false);
+                    let symptom =
+                        Symptom::new(ProblemSubject::new(CauseId::Eviction, id), Proof::Direct);
+                    self.problem(forced, ProblemPhase::Running, symptom, span, false);
                 }
-            } else if phase == Phase::Exit && self.processes.len() > 1 {
+            } else if phase == ProblemPhase::Exit && self.processes.len() > 1 {
                 // In the logs of a cluster, this exit is the normal end of `member remove`.
                 return;
             }
@@ -236,7 +239,7 @@ impl History<'_> {
                 episode.symptom.detail.as_deref().and_then(|detail| detail.rsplit_once(": "));
             (episode.member, episode.symptom.subject.kind) == (member, CauseId::UnknownError)
                 && cause.is_some_and(|(_, cause)| {
-                    Excerpt::new(&exit.detail, Origin::Unknown).ends_with(cause)
+                    Excerpt::new(&exit.detail, TextOrigin::Unknown).ends_with(cause)
                 })
         });
         // The previous process logged no stop, because it still holds the port.
@@ -245,7 +248,7 @@ impl History<'_> {
                 episode.member == member && episode.symptom.subject.kind == CauseId::UnloggedStop
             });
         }
-        let subject = Subject::new(exit.kind, None).with_error(&exit.detail);
+        let subject = ProblemSubject::new(exit.kind, None).with_error(&exit.detail);
         let symptom =
             Symptom { detail: Some(exit.detail.clone()), ..Symptom::new(subject, Proof::Direct) };
         self.problem(member, phase, symptom, span, false);
@@ -259,7 +262,7 @@ impl History<'_> {
         })
     }
 
-    pub(super) fn settings(&mut self, member: usize, logged: &Logged, span: &Span) {
+    pub(super) fn settings(&mut self, member: usize, logged: &LoggedSettings, span: &LogSpan) {
         let process = &mut self.processes[member];
         let own = (member, &self.roster.members[member]);
         let changes = self.settings.update(own, process.starts, logged, span);
@@ -273,7 +276,7 @@ impl History<'_> {
         }
     }
 
-    pub(super) fn count_stop(&mut self, member: usize, signal: &'static str, span: &Span) {
+    pub(super) fn count_stop(&mut self, member: usize, signal: &'static str, span: &LogSpan) {
         let members = &self.roster.members;
         let Some(start) =
             members[member].last_start.as_ref().filter(|start| start.stopped.is_none())
@@ -297,12 +300,14 @@ impl History<'_> {
         if let Some(start) = own.last_start.as_ref().filter(|start| start.stopped.is_none()) {
             restarts.ran_until(start.time, own.last);
         }
-        let subject = Subject::new(CauseId::RestartLoop, None);
+        let subject = ProblemSubject::new(CauseId::RestartLoop, None);
         for each in restarts.finish() {
-            let detail =
-                Some(Excerpt::new(&format!("it was stopped by {}", each.signal), Origin::Known));
+            let detail = Some(Excerpt::new(
+                &format!("it was stopped by {}", each.signal),
+                TextOrigin::Known,
+            ));
             let symptom = Symptom { detail, ..Symptom::new(subject, Proof::Direct) };
-            self.problem(member, Phase::Running, symptom, &each.stops, false);
+            self.problem(member, ProblemPhase::Running, symptom, &each.stops, false);
             if let Some(time) = each.ended {
                 self.episodes.end(time, |episode| {
                     (episode.member, episode.symptom.subject) == (member, subject)

@@ -6,12 +6,12 @@ use super::RestartArgs;
 use crate::base::excerpt::Url;
 use crate::base::text::shell::quote;
 use crate::cmd::ctl::commands::status::can_stop::decide;
-use crate::cmd::ctl::session::{Context, Session};
+use crate::cmd::ctl::session::{CtlContext, CtlSession};
 use crate::cmd::output::single_line;
 use crate::cmd::{Error, Exit};
 use crate::ops::restart::{LOCK_ID, LOCK_TTL, RestartError, RestartObstacle, RollingRestart};
 
-pub(super) fn explain(error: RestartError, args: &RestartArgs, session: &Session) -> Error {
+pub(super) fn explain(error: RestartError, args: &RestartArgs, session: &CtlSession) -> Error {
     let text = single_line(&error.to_string());
     let wait = args.wait;
     match error {
@@ -43,7 +43,7 @@ pub(super) fn explain(error: RestartError, args: &RestartArgs, session: &Session
     }
 }
 
-pub(super) fn explain_obstacle(obstacle: &RestartObstacle, session: &Session) -> Error {
+pub(super) fn explain_obstacle(obstacle: &RestartObstacle, session: &CtlSession) -> Error {
     match obstacle {
         RestartObstacle::Request(error) => session.advise(error),
         RestartObstacle::LapsedLock => {
@@ -64,8 +64,8 @@ pub(super) fn add_outcome(
     error: Error,
     restart: &RollingRestart<'_>,
     command: &[OsString],
-    session: &Session,
-    context: &Context,
+    session: &CtlSession,
+    context: &CtlContext,
 ) -> Error {
     if !restart.has_begun() {
         return error.map_text(|text| format!("nothing was restarted: {text}"));

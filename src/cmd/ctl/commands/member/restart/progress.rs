@@ -8,8 +8,8 @@ use serde_json::{Value, json};
 use super::failure::explain_obstacle;
 use crate::client::members::display_name;
 use crate::cmd::ctl::commands::status::can_stop::decide;
-use crate::cmd::ctl::session::Session;
-use crate::cmd::output::{Format, single_line, warn, write_note};
+use crate::cmd::ctl::session::CtlSession;
+use crate::cmd::output::{OutputFormat, single_line, warn, write_note};
 use crate::cmd::progress::Progress;
 use crate::ops::leadership::LeaderMove;
 use crate::ops::restart::{RestartEvent, RestartObstacle, RestartProof};
@@ -17,7 +17,7 @@ use crate::ops::survey::{METRICS_HINT, Unchecked};
 use crate::pb::etcdserverpb::Member;
 
 pub(super) struct RestartPrinter<'s> {
-    session: &'s Session,
+    session: &'s CtlSession,
     dry_run: bool,
     total: usize,
     started: usize,
@@ -30,7 +30,7 @@ pub(super) struct RestartPrinter<'s> {
 }
 
 impl<'s> RestartPrinter<'s> {
-    pub(super) fn new(dry_run: bool, total: usize, session: &'s Session) -> Self {
+    pub(super) fn new(dry_run: bool, total: usize, session: &'s CtlSession) -> Self {
         let warnings = BTreeSet::new();
         Self {
             session,
@@ -128,7 +128,7 @@ impl<'s> RestartPrinter<'s> {
         out: &mut dyn Write,
     ) -> io::Result<()> {
         self.spinner = None;
-        if self.session.output.format == Format::Simple {
+        if self.session.output.format == OutputFormat::Simple {
             writeln!(out, "{}", single_line(line))?;
         } else {
             object["action"] = action.into();
