@@ -52,9 +52,9 @@ pub(crate) struct KeyEdit {
     #[prost(message, optional, tag = "6")]
     pub(crate) source: Option<KeyValue>,
     /// The most serious comes first. A protected change has only the reason for skipping it.
-    #[prost(enumeration = "Risk", repeated, tag = "7")]
+    #[prost(enumeration = "EditRisk", repeated, tag = "7")]
     pub(crate) risks: Vec<i32>,
-    /// The evidence for [`Risk::EncryptionKey`].
+    /// The evidence for [`EditRisk::EncryptionKey`].
     #[prost(message, optional, tag = "8")]
     pub(crate) unreadable: Option<UnreadableValue>,
     /// The value that is replaced. It is set only for a dry run that shows values.
