@@ -138,7 +138,8 @@ impl WriteTally {
                 self.attempt(&put.key, expected(&put.key), put.lease, false)
             }
             RequestOperation::DeleteRange(delete) if delete.range_end.is_empty() => {
-                if !self.keys.get(&delete.key[..]).is_some_and(|last| last.is_deleted) {
+                let is_gone = self.keys.get(&delete.key[..]).is_some_and(|last| last.is_deleted);
+                if !is_gone {
                     self.attempt(&delete.key, expected(&delete.key), 0, request.txn.is_none());
                 }
             }
