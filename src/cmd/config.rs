@@ -64,7 +64,8 @@ fn private_yaml<T: serde::de::DeserializeOwned>(text: &str) -> Result<T, String>
     serde_saphyr::from_str(text).map_err(|error| {
         let error = error.without_snippet();
         match error {
-            // A missing space or quote turns a password into a key. Only a likely typo is quoted.
+            // Quote an unknown field only if it is a likely typo, because a missing space or quote
+            // turns a password into a field name.
             serde_saphyr::Error::SerdeUnknownField { field, expected, .. }
                 if crate::deployment::server_config::closest(field, expected.iter().copied())
                     .is_none() =>

@@ -168,7 +168,7 @@ pub(crate) fn open(
     wal: WalChoice<'_>,
     mode: Mode,
 ) -> Result<Opened, input::Error> {
-    // Only the checks give a WAL to a database file.
+    // Look up a configured WAL only for a directory. Only the checks give a WAL to a database file.
     let wal = if wal == WalChoice::Configured && !path.is_dir() { WalChoice::Unused } else { wal };
     let opened = open_for_checks(path, options, wal, mode)?;
     opened.note_configured_wal();
@@ -200,10 +200,11 @@ pub(crate) fn open_for_checks(
     if let Some(choice) = &choice {
         let _ = writeln!(stderr(), "{name}: {choice}");
     } else if path.is_dir() && input.path() != path && !input.is_narrowed_to_snapshot() {
-        // The user may have taken the directory for a member's current data.
+        // Say that a snapshot is read, because the user may have taken the directory for a member's
+        // current data.
         let _ = writeln!(stderr(), "reading the snapshot {name}");
     }
-    // This is no error, because a log may have overwritten the start of a database.
+    // Only warn, because a log may have overwritten the start of a database.
     if mode == Mode::Native && is_server_log(input.path()) {
         warn(format_args!("{name} looks like a server log; read it with `ekutl logs`"));
     }

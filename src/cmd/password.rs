@@ -84,7 +84,7 @@ impl Read for HiddenInput {
 
 impl Drop for HiddenInput {
     fn drop(&mut self) {
-        // The terminal may have been closed.
+        // Ignore a failure, because the terminal may have been closed.
         let _ = tcsetattr(io::stdin(), OptionalActions::Now, &self.saved);
     }
 }

@@ -26,7 +26,7 @@ pub(crate) fn parse_time(text: &str) -> Result<BackupTime, String> {
 }
 
 fn warn_about_months(text: &str) {
-    // `M` is the documented unit of months, but users mistake it for minutes.
+    // Warn about `M`. It is the documented unit of months, but users mistake it for minutes.
     if duration::has_capital_m(text) {
         warn(format_args!(
             "M in \"{text}\" means months; write m for minutes, or \"months\" to hide this warning"

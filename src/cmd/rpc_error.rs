@@ -39,7 +39,8 @@ pub(crate) fn suspects(error: &client::Error) -> &'static [ConnectionSetting] {
         ) => return &[ConnectionSetting::Tls],
         _ => {}
     }
-    // The right credentials fail in the same way on the wrong server.
+    // Also suspect the endpoints, because the right credentials fail in the same way on the wrong
+    // server.
     if error.is(errors::AUTH_FAILED) || error.is(errors::INVALID_AUTH_TOKEN) {
         return &[ConnectionSetting::Endpoints, ConnectionSetting::Login];
     }

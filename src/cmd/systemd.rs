@@ -11,7 +11,7 @@ pub(super) fn notify(line: &str) -> io::Result<()> {
     let Some(socket) = variable("NOTIFY_SOCKET") else { return Ok(()) };
     let message = format!("{line}\n");
     let sender = UnixDatagram::unbound()?;
-    // A supervisor that has stopped reading must not block the service.
+    // Set a timeout, because a supervisor that has stopped reading must not block the service.
     sender.set_write_timeout(Some(Duration::from_secs(1)))?;
     #[cfg(target_os = "linux")]
     if let Some(name) = socket.as_encoded_bytes().strip_prefix(b"@") {

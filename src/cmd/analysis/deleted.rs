@@ -131,7 +131,8 @@ impl<R> Show for DeletedView<'_, R> {
                     object.flag("outcome_unknown", key.outcome_unknown)
                 })
             })?;
-            // If there is no key, NDJSON would print the other fields as a record.
+            // Stop here for NDJSON, which would print the other fields as a record if there is no
+            // key.
             if output.format == OutputFormat::Ndjson && !self.request.count_only {
                 return Ok(());
             }

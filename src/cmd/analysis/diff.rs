@@ -160,7 +160,8 @@ impl DiffPrinter<'_> {
         };
         let mut old = a.scan(selector, Fetch::Values, NO_PROGRESS)?.inspect(observe).peekable();
         let mut new = b.scan(selector, Fetch::Values, progress)?.inspect(observe).peekable();
-        // With a mistyped prefix, a job that looks for drift would never find any.
+        // Fail if neither side has a selected key. Otherwise a job that looks for drift with a
+        // mistyped prefix would never find any.
         let has_key_file = a.is_filled_key_file() || b.is_filled_key_file();
         if has_key_file && old.peek().is_none() && new.peek().is_none() {
             return Err(SourceError::other(format!(
@@ -251,7 +252,7 @@ impl DiffPrinter<'_> {
                 write(&sides)?;
             }
         }
-        // Whoever goes back to A because of its extra keys loses these.
+        // Name the ignored changes, because a user who restores A for its extra keys loses them.
         if totals.removed > 0 && !examples.is_empty() {
             let DiffTotals { added, changed, .. } = ignored;
             write_note(format_args!(

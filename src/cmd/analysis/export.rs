@@ -160,7 +160,7 @@ impl Export<'_> {
         format: SummaryFormat,
         stdout: &mut dyn Write,
     ) -> Result<ExportSummary, TaskError> {
-        // A live key also shows that an exclusion is spelled right, and needs no history.
+        // Check the exclusions against the live keys first, because that needs no history.
         let mut keys = vec![CandidateKeys::Live(source)];
         if self.flags.deleted {
             keys.push(CandidateKeys::Deleted(source));
@@ -183,7 +183,7 @@ impl Export<'_> {
                     }
                 }
             }
-            // The export is complete without the hints.
+            // Ignore a failure to find hints, because the export is complete without them.
             findings.hints = self.hints(source, &findings.missing).unwrap_or_default();
             Ok(())
         };
@@ -238,7 +238,8 @@ impl Export<'_> {
         let file = if !is_map {
             OutFile::create(path, SIGNATURE)
         } else if has_yaml_name(path) {
-            // The command that follows the warning about the file's name replaces that export.
+            // Also replace an NDJSON export, because the warning about the file's name suggests a
+            // command that overwrites it.
             OutFile::create(path, MapWriter::SIGNATURE)
                 .or_else(|_| OutFile::create(path, SIGNATURE))
         } else {
@@ -311,7 +312,8 @@ impl Export<'_> {
         let mut writer = ExportWriter::begin(out, revision, extent, lease_ttls)?;
         fill(&mut |pair, deleted, unproven| writer.key(pair, deleted, unproven), &mut findings)?;
         writer.write_pending()?;
-        // A failure leaves out the end record, so that an import in the same pipe fails too.
+        // Report problems before the end record is written. After a failure that record is missing,
+        // so an import in the same pipe fails too.
         self.report(&findings)?;
         Ok(ExportSummary { compacted_keys: findings.compacted, ..writer.finish()? })
     }

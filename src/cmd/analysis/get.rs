@@ -92,7 +92,7 @@ impl Get<'_> {
         out.flush()?;
         // As with etcdctl, a script gets no message about a single missing key.
         let exact_keys = self.selector.exact_keys().len();
-        let names_several = exact_keys > 1 || exact_keys > named && count > 0;
+        let names_several = exact_keys > 1 || (exact_keys > named && count > 0);
         if names_several || self.selector.objects().is_set() || io::stdout().is_terminal() {
             coverage.warn();
         }

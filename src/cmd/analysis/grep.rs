@@ -312,7 +312,7 @@ impl Grep<'_> {
         let found = self.matcher.find_first(&self.decoder, key, value);
         let is_match = found.is_match();
         let GrepMatches { error, limit, .. } = found;
-        // A value that was not searched is not known to lack a match.
+        // List a key as not matching only if its whole value was searched.
         let lacks_match = !is_match && error.is_none() && limit.is_none();
         let is_listed = if self.flags.invert_match { lacks_match } else { is_match };
         // If the lines of a match are printed, that search reports its own limit.
@@ -416,7 +416,7 @@ fn highlight(
     }
     parts.push((base, escape(&bytes[end..])));
     parts.retain(|(_, text)| !text.is_empty());
-    // Color must not change the text, as it would if a match ended inside a character.
+    // Drop the highlights if they change the text, as they do if a match ends inside a character.
     if parts.iter().map(|(_, text)| text.as_str()).collect::<String>() != whole {
         return base.paint(whole).to_string();
     }

@@ -137,7 +137,7 @@ impl HistoryFlags {
         let wants_whole = self.decode == Some(true) || self.kubernetes.show_secrets || as_events;
         let shortens = is_on_screen && !wants_whole && !output.hex;
         let printer = printer.map(|printer| {
-            let hides_managed_fields = shortens || is_on_screen && self.diff;
+            let hides_managed_fields = shortens || (is_on_screen && self.diff);
             let printer = printer.under(selector.root()).shortening(shortens);
             printer.hiding_managed_fields(hides_managed_fields)
         });
@@ -159,7 +159,8 @@ fn empty_hint(selector: &KeySelector, is_since_revision: bool) -> Option<String>
     if let Some(hint) = keys.iter().find_map(|key| get_hints::glob_hint(key)) {
         return Some(hint);
     }
-    // It is normal for a key to have no change since a revision.
+    // With `--since-rev`, suggest a prefix only for a key that ends in a slash. It is normal for a
+    // key to have no change since a revision.
     let may_be_prefix = keys.iter().any(|key| !is_since_revision || key.ends_with(b"/"));
     may_be_prefix.then(|| "pass --prefix to select every key that starts with it".into())
 }

@@ -30,7 +30,7 @@ pub(crate) use browse::BrowseFlags;
 pub(crate) use change_table::ChangeTable;
 pub(crate) use compress::choose_compression;
 pub(crate) use diff::{DiffFlags, DiffPrinter, KeyComparison, warn_if_unmatched};
-pub(crate) use export::{ExportFlags, unknown_outcome};
+pub(crate) use export::{Export, ExportFlags, unknown_outcome};
 pub(crate) use format::{SummaryFormat, escape};
 pub(crate) use get::{Get, NO_KEY};
 pub(crate) use grep::{FilterStage, GREP_HELP, GrepFlags};

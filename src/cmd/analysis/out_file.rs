@@ -59,7 +59,7 @@ pub(crate) fn reject_age_name(path: &Path) -> Result<(), Diagnostic> {
 }
 
 fn describe(path: &Path, error: &io::Error) -> String {
-    // tempfile appends the temporary name to its errors.
+    // Remove the temporary name, which tempfile appends to its errors.
     let error = error.to_string();
     let reason = error.split(" at path ").next().unwrap_or_default();
     format!("cannot write {}: {reason}", path.display())

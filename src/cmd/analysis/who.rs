@@ -58,7 +58,8 @@ impl Who {
 
     fn write_sender(&self, out: &mut dyn Write) -> io::Result<()> {
         write_line(out, "user", self.user().map(|user| escape(user.as_bytes())))?;
-        // Without an entry, these lines would only repeat the reason.
+        // Print these lines only for a known WAL entry. Without one, they would only repeat the
+        // reason.
         if let Ok(RequestAttribution { index, request, .. }) = &self.entry {
             writeln!(out, "  {:<9}{}, at raft index {index}", "request:", describe(request))?;
             let member = self.member().map(|ReceivingMember { id, name }| match name.as_str() {
@@ -156,7 +157,7 @@ pub(super) fn write_unproven_text(
         } else if (1..=MAX_SHOWN_BYTES).contains(&value.len()) && who.client.is_none() {
             escape(&value)
         } else {
-            // A Kubernetes object can be a Secret.
+            // Show only the size of a long value, or of a Kubernetes object, which can be a Secret.
             format!("({})", count(value.len() as u64, "byte"))
         };
         writeln!(out, "  {:<9}{text}", "value:")?;

@@ -201,7 +201,8 @@ impl App {
             Reply::Listed(listing, page) => self.tree.add_page(&listing, page),
             Reply::Checked(path, page) => self.tree.finish_check(&path, page),
             Reply::Detail(subject, document) => {
-                // Without a request, the reply is from an earlier visit and may have missed a change.
+                // Accept the reply only if it was requested. Otherwise it is from an earlier visit,
+                // and may have missed a change.
                 if self.detail.subject == Some(subject) && self.detail.requested.is_some() {
                     self.detail.document = Some(document);
                     self.detail.outdated = self.detail.changed;
@@ -334,7 +335,8 @@ impl App {
             self.descending.take_if(|prefix| self.tree.next_listing(prefix).is_none())
         {
             let mut rows = self.tree.children(&prefix, 0);
-            // Kubernetes keeps one key next to its root directory.
+            // Ignore the keys at the top level, because Kubernetes keeps one next to its root
+            // directory.
             rows.retain(|row| !prefix.is_empty() || row.kind != TreeRowKind::Key);
             if let [TreeRow { kind: TreeRowKind::Directory, path, .. }] = &rows[..] {
                 self.tree.expand(path);

@@ -140,7 +140,8 @@ impl Renderer {
             out.push(Tone::Heading, &describe(&pair));
             if subject.tab == Tab::History && index > 0 && pair.version > 1 {
                 let old = (history.event)(index - 1)?.kv.unwrap_or_default();
-                // Indenting only one side would hide a change of format, or invent one.
+                // Indent both values or neither. Indenting only one side would hide a change of
+                // format, or invent one.
                 let indented = indent_json(&old.value).zip(indent_json(&pair.value));
                 let values = match &indented {
                     Some((old, new)) => [old.as_bytes(), new.as_bytes()],

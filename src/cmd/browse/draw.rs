@@ -70,7 +70,8 @@ fn warning(app: &App) -> Option<String> {
     match app.results.as_ref()?.outcome.as_ref()? {
         Ok(summary) if summary.gaps.is_empty() => None,
         Ok(summary) => Some(summary.gaps.join(". ")),
-        // The regex crate draws the pattern above the reason, and the bar has only one line.
+        // Show only the last line, which has the reason. The regex crate draws the pattern above
+        // it.
         Err(error) => error.lines().last().map(str::to_owned),
     }
 }

@@ -70,7 +70,8 @@ impl App {
             }
             return None;
         }
-        // A terminal sends Esc and a quick next key in the same way as Alt and that key.
+        // Treat Alt as Esc followed by the key. A terminal sends Esc and a quick next key in the
+        // same way as Alt and that key.
         if key.modifiers.contains(KeyModifiers::ALT) {
             self.press(Esc.into());
         }
@@ -129,7 +130,8 @@ impl App {
                 let row = selected
                     .filter(|row| matches!(row.kind, TreeRowKind::Key | TreeRowKind::Directory))?;
                 self.notice = Some("Sent the key to the terminal's clipboard".into());
-                // A pasted line break would run a command in a shell.
+                // Escape a key that has control characters, because a pasted line break would run a
+                // command in a shell.
                 let is_text =
                     str::from_utf8(&row.path).is_ok_and(|text| !text.contains(char::is_control));
                 return Some(Action::Copy(if is_text {

@@ -124,7 +124,7 @@ fn interact(
             ticked = Instant::now();
             changed = true;
         }
-        if urgent || changed && drawn.elapsed() >= FRAME {
+        if urgent || (changed && drawn.elapsed() >= FRAME) {
             for request in app.requests() {
                 // A lane closes only by a panic, which ends this loop.
                 let _ = lanes[request.lane()].send(request);

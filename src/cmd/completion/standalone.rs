@@ -64,7 +64,8 @@ pub(in crate::cmd) fn intercept_with(
             Err(error) => Error::from(error).report(Mode::Native),
         });
     }
-    // The input of `ek-dump-logs` can have this name.
+    // Treat `completion` as a path if it exists, because the input of `ek-dump-logs` can have this
+    // name.
     if std::path::Path::new(name).exists() {
         return None;
     }

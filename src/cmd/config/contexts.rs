@@ -135,7 +135,7 @@ pub(crate) struct ClusterContext {
     pub(crate) password: Option<String>,
 }
 
-// A context can store a password or a token.
+// Limit `Debug` to these fields, because a context can store a password or a token.
 debug_only!(ClusterContext: container, pod);
 
 /// Returns `$XDG_CONFIG_HOME/ekctl/config.yaml`, or by default `~/.config/ekctl/config.yaml`.

@@ -52,7 +52,7 @@ impl EnvCall {
 
     /// Returns the value of [`LAST_CALL`] for a shell whose `EKD_ENDPOINT` is `endpoint`.
     pub(crate) fn encode(&self, endpoint: &str) -> String {
-        // `export $(ekd env -w plain)` would split a path at its spaces.
+        // Encode the path, because `export $(ekd env -w plain)` would split it at its spaces.
         let directory = BASE64_URL_SAFE_NO_PAD.encode(self.directory.as_os_str().as_bytes());
         format!("{}:{}:{directory}", self.depth, checksum(endpoint.as_ref()))
     }

@@ -91,7 +91,8 @@ impl LocalServer {
     /// settings of its own.
     pub(crate) fn is_at(&self, endpoint: &str, has_tls: bool) -> bool {
         self.endpoints.split(',').any(|own| {
-            // A tunnel to a real cluster can take over the port of a stopped server.
+            // Also compare the use of TLS, because a tunnel to a real cluster can take over the
+            // port of a stopped server.
             let uses_tls = Endpoint::parse(own, false).tls;
             Endpoint::parse(endpoint, has_tls || uses_tls).tls == uses_tls
                 && is_same_server(own, endpoint)

@@ -100,7 +100,7 @@ pub(super) fn report(
 
 /// Returns the next step to suggest in native mode.
 fn hint(command: &Command, fail: &DumpError, input: Option<&UnpackedInput>) -> Option<String> {
-    // A wrong page ID from the user is not damage.
+    // Suggest no repair for a command that takes a page ID, because a wrong ID is not damage.
     let takes_page_id =
         matches!(command, Command::Dump(_) | Command::Page(_) | Command::PageItem(_));
     match fail {

@@ -76,7 +76,7 @@ pub(super) fn prepare(name: Name, globals: &Globals, command: &Command) -> Resul
         let opened = input::open(given, &options, WalChoice::Unused, Mode::Native)?;
         expect_database(opened.path())
             .map_err(|error| failure(opened.display(&error.to_string())))?;
-        // `check` lists an invalid meta page among its findings.
+        // `check` needs no warning, because it lists an invalid meta page among its findings.
         if !matches!(command, Command::Check(_)) {
             input::warn_about_lost_meta(&opened);
         }
@@ -111,7 +111,7 @@ pub(super) fn prepare(name: Name, globals: &Globals, command: &Command) -> Resul
             Name::Bbolt => {
                 return Err(failure(format!("source database file {quoted} doesn't exist")));
             }
-            // Opening the file reports the reason.
+            // Go on, because opening the file reports the reason.
             Name::Native => {}
         }
     }

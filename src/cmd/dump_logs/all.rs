@@ -159,7 +159,7 @@ impl All<'_> {
     }
 
     fn record(&mut self, located: &Located<'_>, out: &mut dyn Write) -> Result<(), DumpError> {
-        // An undecodable record is reported as a separate finding.
+        // Skip an undecodable record here. It is reported as a separate finding.
         let Ok(content) = Content::of(&located.record) else { return Ok(()) };
         let mut state = None;
         let mut shape = None;

@@ -36,7 +36,7 @@ const SHOW_SECRETS: &str = "Show passwords, their hashes and tokens, and with --
 #[command(name = "ek-dump-logs", version, disable_version_flag = true)]
 #[command(override_usage = NATIVE_USAGE, after_help = EXAMPLES)]
 #[command(mut_arg("show_secrets", |arg| arg.help(SHOW_SECRETS)))]
-// Shared flags carry a heading that only the cobra-style tools interpret.
+// Remove the heading of the shared flags, which only the cobra-style tools interpret.
 #[command(mut_args = |arg| arg.help_heading(None::<&str>))]
 pub(crate) struct Cli {
     /// Data directory, .wal or .snap file, an archive of one, or - for stdin

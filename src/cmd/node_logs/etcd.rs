@@ -73,7 +73,8 @@ fn read_first_source(settings: &MemberSettings, now: Time) -> Result<ServerLogRe
     let place = match (files.find(|it| it.is_file()), &settings.workload, settings.installer) {
         (Some(file), ..) => {
             read_file(&file, &mut reader)?;
-            // A panic and systemd's own errors go only to the journal, which may not exist.
+            // Also read the journal, if there is one. A panic and systemd's own errors go only
+            // there.
             if let Some(unit) = &settings.unit {
                 _ = read_journal(unit, root, &mut reader);
             }

@@ -21,7 +21,8 @@ fn last_error(name: &str, log: impl Read) -> Option<String> {
     let lines = BufReader::new(log).split(b'\n').map_while(Result::ok);
     let lines = lines.map(|line| String::from_utf8_lossy(&line).into_owned());
     let line = lines.filter(|line| concerns_start(line)).last()?;
-    // An error can end with a dump of the Pod, whose variables may hold passwords.
+    // Cut the line at its first brace. An error can end with a dump of the Pod, whose variables may
+    // hold passwords.
     let text: String = line.chars().filter(|c| *c != '\\').take_while(|c| *c != '{').collect();
     let text = Excerpt::new(&text, TextOrigin::Runtime);
     Some(format!("the kubelet's last error about etcd, in {name}: {text}"))

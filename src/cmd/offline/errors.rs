@@ -195,7 +195,7 @@ impl From<RestoreError> for Error {
 }
 
 pub(crate) fn defrag_error(directory: &Path, error: &DefragError) -> Error {
-    // The defragmentation itself succeeded.
+    // Leave out "Failed to defragment", because the defragmentation itself succeeded.
     if matches!(error, DefragError::Unsynced { .. }) {
         return Error::new(error);
     }

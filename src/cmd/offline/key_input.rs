@@ -132,10 +132,11 @@ pub(crate) fn read_backup<T>(
     let mut reader = InputReader::new(Mode::Native, opening, flags.options());
     reader.accepts_wal_dir = false;
     reader.options.accepts_unknown = force;
-    // Scripts pass --force to `revert` for other reasons, and must not write a damaged value.
+    // Require the hash even with --force. Scripts pass that flag to `revert` for other reasons, and
+    // must not write a damaged value.
     reader.requires_hash = true;
     let opened = KeyInput::open(argument, None, verify, &reader).and_then(|input| {
-        // The keys are compared with a cluster, so even a running member's must be current.
+        // Replay the WAL even of a running member, because the keys are compared with a cluster.
         let checks = CheckArgs { force, replay: Some(true), include_uncommitted: None };
         input.read(checks, revision, &mut reader, |keys, _| Ok(read(keys)))
     });

@@ -204,10 +204,10 @@ impl Opened {
             InputUsage::Serve | InputUsage::Restore => "to restore it as it is, add --force",
             InputUsage::Defragment => "to erase what `salvage` could recover, add --force",
         };
-        let is_final = refusal.has(LossKind::NoDatabase)
-            || usage == InputUsage::Restore && refusal.has(LossKind::Unreadable)
-            || reader.requires_hash && refusal.has(LossKind::WrongHash);
-        error.hints((!is_final).then_some(force))
+        let cannot_be_forced = refusal.has(LossKind::NoDatabase)
+            || (usage == InputUsage::Restore && refusal.has(LossKind::Unreadable))
+            || (reader.requires_hash && refusal.has(LossKind::WrongHash));
+        if cannot_be_forced { error } else { error.hint(force) }
     }
 }
 

@@ -40,10 +40,10 @@ pub(crate) fn yield_locks_while_blocked() {
     static START: Once = Once::new();
     START.call_once(|| {
         let stdout = io::stdout().as_fd().try_clone_to_owned().map(File::from);
-        // A file waits for no user, even if its disk is slow.
+        // Do not watch output to a file, which waits for no user even if its disk is slow.
         if !stdout.and_then(|file| file.metadata()).is_ok_and(|it| it.is_file()) {
             reader_locks::track();
-            // Without the thread, the reader only keeps its locks.
+            // Ignore a failure to start the thread. The reader then only keeps its locks.
             let _ = std::thread::Builder::new().spawn(watch);
         }
     });

@@ -104,7 +104,8 @@ impl<T: Display> Display for Painted<T> {
 
 /// Turns color on or off for both streams. Compatibility mode never calls this.
 pub(crate) fn choose(choice: ColorChoice) {
-    // anstream alone would color a pipe if CLICOLOR_FORCE is set, and a dumb terminal if CI is set.
+    // Never color a pipe or a dumb terminal automatically. anstream alone would do so if
+    // CLICOLOR_FORCE or CI is set.
     let is_dumb = config::variable("TERM").is_some_and(|name| name == "dumb");
     let decide = |is_terminal: bool, detected| match choice {
         ColorChoice::Auto => is_terminal && !is_dumb && detected != anstream::ColorChoice::Never,

@@ -36,7 +36,8 @@ pub(crate) fn write(before: &[u8], after: &[u8], out: &mut dyn Write) -> io::Res
     if old == new {
         return writeln!(out, " (the same value)");
     }
-    // Indenting would hide a change that is only in white space.
+    // Use the indented values only if they differ. Indenting would hide a change that is only in
+    // white space.
     let indented = indent_json(old).zip(indent_json(new)).filter(|(old, new)| old != new);
     let (old, new) = indented.as_ref().map_or((old, new), |(old, new)| (old, new));
     let (old, new): (Vec<&str>, Vec<&str>) = (old.lines().collect(), new.lines().collect());

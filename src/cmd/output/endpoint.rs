@@ -122,7 +122,7 @@ fn status_row(each: &EndpointStatus) -> Vec<String> {
     let response = &each.response;
     let member = response.header.unwrap_or_default().member_id;
     let downgrade = response.downgrade_info.clone().unwrap_or_default();
-    // etcdctl divides by zero and crashes if the size is 0.
+    // Treat an empty database as fully used. etcdctl divides by zero and crashes if the size is 0.
     let used = match response.db_size {
         0 => 100,
         total => i128::from(response.db_size_in_use) * 100 / i128::from(total),

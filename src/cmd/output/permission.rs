@@ -93,10 +93,10 @@ impl Show for RoleView<'_> {
 
     fn simple(&self, _output: &OutputOptions, out: &mut dyn Write) -> io::Result<()> {
         writeln!(out, "Role {}", self.role)?;
-        let all = self.role == "root" && self.response.perm.is_empty();
+        let has_every_key = self.role == "root" && self.response.perm.is_empty();
         for (title, kind) in [("KV Read:", Type::Read), ("KV Write:", Type::Write)] {
             writeln!(out, "{title}")?;
-            if all {
+            if has_every_key {
                 out.write_all(b"\t[, <open ended>\n")?;
             }
             for permission in &self.response.perm {

@@ -35,7 +35,8 @@ impl<'c> Flags<'c> {
         if go::flags::boolean(value).is_ok() {
             return self.find(PREFIX_BOOLEAN.as_bytes()).into_iter().chain([flag]).collect();
         }
-        // In `mv A --prefix=B`, either prefix could be meant as the source.
+        // Take the value as the source only if no argument precedes it. In `mv A --prefix=B`,
+        // either prefix could be meant as the source.
         if parsed.args.is_empty()
             && let Some(source) = self.find(PREFIX_SOURCE.as_bytes())
         {

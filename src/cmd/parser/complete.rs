@@ -159,7 +159,8 @@ impl<'c> Grammar<'c> {
             .map_err(|_| format!("unable to find a command for arguments: {}", go_list(before)))?;
         let mut flags = self.all_flags(&found.path);
         if self.is_native() && found.path.len() == 1 {
-            // A lookup needs the connection flags even before a command is typed.
+            // Treat the root's flags as inherited, because a lookup needs the connection flags even
+            // before a command is typed.
             flags.0.iter_mut().for_each(|flag| flag.inherited = !flag.is_help);
         }
         let command = found.command();
@@ -232,7 +233,8 @@ impl<'c> Grammar<'c> {
         let typed = request.typed;
         let is_after_dash = request.is_after_dash();
         let Some((first, rest)) = request.parsed.args.split_first() else {
-            // A shell would insert the only candidate, but most lines have another word here.
+            // Offer the command only after its first letter. A shell would insert the only
+            // candidate, but most lines have another word here.
             let fits = !is_after_dash && !typed.is_empty() && inner.get_name().starts_with(typed);
             let names = if fits { vec![with_summary(&inner)] } else { Vec::new() };
             return Some(Ok((names, Directive::Nothing)));
@@ -289,7 +291,8 @@ impl<'c> Grammar<'c> {
             values = (request.lookup)(slot).or_else(|| offline_values(slot))?;
         }
         let allows_dash = name.starts_with("--") || request.is_after_dash();
-        // A name from a cluster must not act on the terminal, break the protocol or become a flag.
+        // Drop unsafe values. A name from a cluster must not act on the terminal, break the
+        // protocol or become a flag.
         values.retain(|value| {
             value.starts_with(slot.typed)
                 && !value.is_empty()
@@ -407,6 +410,7 @@ fn flag_names(flags: &[Flag<'_>], parsed: &Parsed, typed: &str) -> Vec<(String, 
             flag.is_repeatable() || parsed.given.iter().all(|given| given.name != flag.name)
         })
         .collect();
+    // List the inherited flags first.
     flags.sort_by_key(|flag| (!flag.inherited, flag.name));
     let mut names = Vec::new();
     for flag in flags {

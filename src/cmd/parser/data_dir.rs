@@ -15,7 +15,7 @@ const ALIAS_ID: &str = "data_dir_as_argument";
 pub(in crate::cmd) fn with_data_dir_flag(command: Command) -> Command {
     let has_flag = command.get_arguments().any(|arg| arg.get_long() == Some(FLAG));
     let has_input = placeholders(&command).iter().any(|each| each.is_path() && each.name != "file");
-    // A flag would leave the order of two inputs unclear.
+    // `diff` gets no `--data-dir`, because a flag would leave the order of two inputs unclear.
     if has_flag || !has_input || command.get_name() == "diff" {
         return command.mut_subcommands(with_data_dir_flag);
     }

@@ -108,7 +108,8 @@ impl<'c> Grammar<'c> {
             .children(command)
             .filter(|each| each.get_name().as_bytes().starts_with(name))
             .collect();
-        // An abbreviation that works in etcd's tool keeps its meaning when we add commands.
+        // Prefer etcd's commands, so that an abbreviation that works in etcd's tool keeps its
+        // meaning.
         if matches.len() > 1 {
             matches.retain(|each| each.get_next_help_heading() != Some(NATIVE_ONLY));
         }

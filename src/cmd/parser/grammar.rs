@@ -70,7 +70,8 @@ impl<'c> Grammar<'c> {
             return Err(self.help_topic(&parsed.args).into());
         }
         if found.command().has_subcommands() {
-            // For an unknown subcommand cobra prints help and exits 0, which hides typos in scripts.
+            // Reject an unknown subcommand in native mode. cobra prints help and exits 0, which
+            // hides typos in scripts.
             if let (Mode::Native, Some(word)) = (self.mode, parsed.args.first()) {
                 return Err(self.reject_subcommand(&found.path, word));
             }

@@ -25,7 +25,7 @@ pub(super) fn check(
     if taken.is_empty() || parsed.args[0] == "ls" {
         return Ok(());
     }
-    // The value can be a password.
+    // Show only the flag's name, because its value can be a password.
     let flag_name = |flag: &Range<usize>| match &*words[flag.start].to_string_lossy() {
         long if long.starts_with("--") => long.split('=').next().unwrap_or_default().to_owned(),
         short => short.chars().take(2).collect(),

@@ -311,7 +311,7 @@ pub(crate) struct Given {
     pub(super) losses: Losses,
 }
 
-// The value can be a password.
+// Limit `Debug` to these fields, because the value can be a password.
 debug_only!(Given: name, inherited);
 
 impl Given {
@@ -355,7 +355,7 @@ pub(crate) struct Parsed {
     pub help: bool,
 }
 
-// An argument can hold a password.
+// Limit `Debug` to these fields, because an argument can hold a password.
 debug_only!(Parsed: given, dash, help);
 
 impl Parsed {
@@ -489,7 +489,8 @@ impl<'c> Flags<'c> {
             None => {
                 let next =
                     words.next().ok_or_else(|| format!("flag needs an argument: --{shown}"))?;
-                // After an empty variable, `--exclude $X --dry-run` would make a real change.
+                // Refuse to take another flag as the value. After an empty variable, `--exclude $X
+                // --dry-run` would make a real change.
                 if flag.rejects_flags
                     && let Some(taken) = self.named_by(next.as_bytes())
                 {

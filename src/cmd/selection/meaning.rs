@@ -19,7 +19,8 @@ pub(super) fn likely_meanings(exclusion: &Glob, bases: &[&[u8]]) -> Vec<Glob> {
     let mut texts = Vec::from_iter(spellings.iter().cloned().chain(relative));
     texts.extend(texts.clone().iter().filter_map(|text| subtree_of(text)));
     let exclusions = texts.iter().map(|text| Glob::exclusion(text));
-    // A final slash can be a habit, after the name of a single key.
+    // Also try each text without its final slash, which can be a habit after the name of a single
+    // key.
     let names = texts.iter().filter_map(|text| text.strip_suffix(b"/"));
     let single_keys = names.filter(|name| !name.ends_with(b"*")).map(Glob::new);
     let mut meanings: Vec<Glob> = Vec::new();
@@ -65,7 +66,8 @@ fn from_list(text: &[u8]) -> Vec<Vec<u8>> {
             item.to_vec()
         }
     };
-    // In `/app/My Files/`, the space is a part of one name.
+    // Split at spaces alone only if each item is a whole key. In `/app/My Files/`, the space is a
+    // part of one name.
     let has_only_spaces = !text.iter().any(|byte| b",\n|;".contains(byte));
     if has_only_spaces && items.clone().any(|item| complete(item) != item) {
         return Vec::new();

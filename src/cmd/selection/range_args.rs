@@ -146,7 +146,7 @@ pub(crate) fn reject_file_as_range_end(
     let path = Path::new(end);
     // Two keys of one directory, such as /etc/a and /etc/hosts, can be paths by coincidence.
     let are_siblings = path.is_absolute() && path.parent() == Path::new(start).parent();
-    if is_backup(path) || is_suspect(path) && !are_siblings {
+    if is_backup(path) || (is_suspect(path) && !are_siblings) {
         let kind = if path.is_dir() { "directory" } else { "file" };
         let end = escape(end.as_encoded_bytes());
         return Err(Error::usage(format!(

@@ -98,7 +98,8 @@ impl SelectorArgs {
         let others = rest.iter().skip_while(|word| is_clearly_prefix(word)).count();
         let is_omitted = is_optional && self.prefix.is_empty() && others + 1 == inputs;
         let inputs = if is_omitted { inputs - 1 } else { inputs };
-        // A mistyped file must not become a prefix, because no key would then differ.
+        // Reject a leading argument that does not end in a slash. If a mistyped file became a
+        // prefix, no key would differ.
         let mut leading = rest[..rest.len().saturating_sub(inputs)].iter();
         if self.prefix.is_empty()
             && let Some(word) = leading.find(|word| !word.as_bytes().ends_with(b"/"))
@@ -141,11 +142,12 @@ impl SelectorArgs {
         let mut rest = rest.to_vec();
         prefixes.retain(|prefix| prefix.as_bytes() != BARE_PREFIX);
         let mut is_bare = prefixes.len() < self.prefix.len();
-        // In `P --prefix FILE`, the parser takes the file for the flag's value.
+        // In `P --prefix FILE`, the parser takes the file for the flag's value, so move it back to
+        // the arguments.
         let leading = rest.iter().take_while(|word| !is_input(word)).count();
         // A directory of snapshots is an input too, unless the first argument may be one.
         let may_be_directory = rest.first().is_some_and(is_clearly_prefix);
-        let is_file = |last: &OsString| is_input(last) || may_be_directory && has_files(last);
+        let is_file = |last: &OsString| is_input(last) || (may_be_directory && has_files(last));
         if leading > 0
             && rest.len() - leading < inputs
             && let Some(file) = prefixes.pop_if(|last| is_file(last))

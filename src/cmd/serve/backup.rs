@@ -86,7 +86,7 @@ impl Backup {
     ///
     /// `copy` is the data directory that the backup was copied to.
     pub(super) fn explain(&self, error: Error, input: &UnpackedInput, copy: &Path) -> Error {
-        // A full disk is not the backup's fault.
+        // Do not blame the backup for a write error, such as a full disk.
         if server::is_write_error(&error) {
             return error;
         }

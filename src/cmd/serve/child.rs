@@ -49,7 +49,8 @@ pub(super) fn variables(endpoints: &[&str], credentials: &Credentials) -> Change
     changes.extend(ENDPOINT_VARIABLES.into_iter().zip(urls));
     let address = match tcp_address(first) {
         Some(it) => [it.ip().to_string(), it.port().to_string()].map(|part| Some(part.into())),
-        // A Unix socket has neither, and inherited values would name another server.
+        // Unset the host and the port for a Unix socket, because inherited values would name
+        // another server.
         None => [None, None],
     };
     changes.extend(ADDRESS_VARIABLES.into_iter().zip(address));
@@ -74,7 +75,8 @@ pub(super) fn command(
             None => command.env_remove(name),
         };
     }
-    // No `ekd env --unset` may lead the command away from this server.
+    // Remove the saved variables, so that `ekd env --unset` cannot lead the command away from this
+    // server.
     command.env_remove(LAST_CALL);
     for (name, _) in config::whole_environment() {
         if name.as_encoded_bytes().starts_with(SAVED_PREFIX.as_bytes()) {
@@ -114,14 +116,14 @@ pub(super) fn spawn(mut child: Command, events: Sender<Event>) -> Result<u32, Er
 
 /// Forwards signals until the command exits. Returns its status, or `None` if the server failed.
 pub(super) fn supervise(pid: u32, events: &Receiver<Event>, kill_timeout: Duration) -> Option<u8> {
-    // The command may have exited already.
+    // Ignore a failure, because the command may have exited already.
     let send = |signal: Signal| kill(Pid::from_raw(pid.cast_signed()), signal).unwrap_or_default();
     let mut server_failed = false;
     let mut kill_at = None::<Instant>;
     loop {
         let timeout = kill_at.map(|at| at.saturating_duration_since(Instant::now()));
         match events.recv_timeout(timeout.unwrap_or(Duration::MAX)) {
-            // The terminal has delivered Ctrl-C to the command too.
+            // Do not forward Ctrl-C, because the terminal has delivered it to the command too.
             Ok(Event::Signal { signal: Signal::SIGINT, from_terminal: true })
                 if is_in_our_group(pid) => {}
             Ok(Event::Signal { signal, .. }) => send(signal),

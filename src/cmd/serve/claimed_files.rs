@@ -41,7 +41,8 @@ impl ClaimedFiles {
         mode: Mode,
     ) -> Result<(Self, Bound), Error> {
         let mut files = Self { temporary: None, ready_file: None, detached, pid_file: None };
-        // After `rm -rf`, the previous server of this directory needs a moment to stop.
+        // Wait for the ports and files if the directory is claimed. After `rm -rf`, the previous
+        // server of this directory needs a moment to stop.
         let timeout =
             if files.directory().is_some() { PREDECESSOR_TIMEOUT } else { Duration::ZERO };
         let until = Instant::now() + timeout;

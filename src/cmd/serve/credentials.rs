@@ -28,7 +28,7 @@ impl Credentials {
         endpoint: &str,
         root_password: Option<String>,
     ) -> Self {
-        // The client may run in another directory.
+        // Use absolute paths, because the client may run in another directory.
         let absolute = |path: &Path| std::path::absolute(path).unwrap_or_else(|_| path.to_owned());
         let tls = if endpoint.contains("s://") { settings.tls.as_ref() } else { None };
         Self {
@@ -64,7 +64,7 @@ impl Credentials {
             }
         }
         if self.root_password.is_some() || self.has_client_key() {
-            // A token takes precedence over a password and over a certificate.
+            // Unset the token, because it takes precedence over a password and over a certificate.
             removed.push(Flag::AuthJwtToken.variable());
         }
         if self.root_password.is_some() {

@@ -98,7 +98,8 @@ fn data_nearby(data_dir: &Path) -> Option<String> {
     if let Some(store) = nested.chain(absolute.parent()).find(|path| has_store(path)) {
         return Some(serve(store));
     }
-    // A backup that was saved beside an earlier store of `ekd start` is no mistake.
+    // Suggest nothing if `ekd start` has used this directory. A backup that was saved there is no
+    // mistake.
     if [GITIGNORE, LOG_FILE].iter().any(|name| data_dir.join(name).exists()) {
         return None;
     }

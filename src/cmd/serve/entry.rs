@@ -125,7 +125,8 @@ impl Startup<'_> {
         let reject = |error| reject(error, form);
         let command = form.command();
         form.check_selectors(&flags).map_err(reject)?;
-        // Recalling the settings can change the working directory.
+        // Record the launcher first, because recalling the settings can change the working
+        // directory.
         let launcher = Launcher::current(self.program, form == Form::Start);
         let given = InstanceSpec::given(&flags);
         let (Loaded { mut values, root_password }, memory) = self.load(flags).map_err(reject)?;
@@ -225,7 +226,7 @@ impl Startup<'_> {
             return Ok((loaded, None));
         }
         let memory = StartSettings::recall(flags, &mut loaded.values, &loader)?;
-        // A remembered config file can ask for temporary data by now.
+        // Do not use the remembered instance if its config file now asks for temporary data.
         let memory = (!loaded.values.is_temporary()).then_some(memory);
         Ok((loaded, memory))
     }
@@ -258,7 +259,7 @@ impl Startup<'_> {
         }
         values.advertises_listeners |= self.form == Form::Start;
         let mut settings = ServeSettings::new(values, self.mode).map_err(|error| {
-            // Programs match on the message in a JSON log.
+            // Add no hint in a JSON log, because programs match on its message.
             let allows_hint = !self.as_etcd() && Log::early().is_plain_text();
             let hint = (allows_hint && error == NO_ADVERTISED_URL)
                 .then_some("set it to the URL that clients use, or replace both flags with --port");
@@ -327,7 +328,7 @@ fn report_running(endpoint: &str, pid: i32, warning: Option<Diagnostic>) -> Exit
 
 fn log_configuration(values: &FlagValues, as_etcd: bool) {
     for (variable, message) in &values.unknown_variables {
-        // Any value can be a secret, but etcd logs them.
+        // Hide the value, which can be a secret. Under the name `etcd`, log it as etcd does.
         let variable = match variable.split_once('=') {
             Some((name, _)) if !as_etcd => format!("{name}=<hidden>"),
             _ => variable.clone(),
@@ -366,7 +367,8 @@ fn report_failure(failure: &Error, plain: bool, as_etcd: bool) {
             );
         }
         Error::Server(server::Error::Failed { .. }) => "server failed",
-        // etcd logs this for any failed start. With a hint about the user, it would mislead.
+        // Use etcd's message for a failed start, except beside a hint about the user, where it
+        // would mislead.
         _ if as_etcd && !matches!(failure, Error::Unwritable { .. }) => "discovery failed",
         _ => "start failed",
     };

@@ -70,7 +70,8 @@ pub(super) fn check(
 fn ignored_password(settings: &ServeSettings, applied: Option<&str>) -> Option<String> {
     let file_variable = format!("{ROOT_PASSWORD}_FILE");
     let name = [&file_variable, ROOT_PASSWORD].into_iter().find(|name| is_given(name))?;
-    // Only the server may read a pipe. It also reports an invalid seed.
+    // Do not read a pipe, which only the server may consume. The server also reports an invalid
+    // seed.
     let file = settings.seed.path.as_deref().filter(|path| !is_stream(path));
     let seed = server::read_seed(file, settings.auto_auth, Some(config::variable)).ok()?;
     let Some(seed) = seed.filter(|seed| seed.auth) else {

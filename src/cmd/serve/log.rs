@@ -148,7 +148,7 @@ impl Log {
 
     fn write(&self, line: &str) {
         for output in &self.outputs {
-            // A failed log write must not stop the server.
+            // Ignore a failure, which must not stop the server.
             let _ = match output {
                 Output::Stderr => write_whole(io::stderr().lock(), line),
                 Output::Stdout => write_whole(io::stdout().lock(), line),

@@ -118,11 +118,11 @@ fn start(
 
     let (sender, events) = mpsc::channel();
     let startup = signals::forward(signals, sender.clone(), temporary).map_err(Error::Thread)?;
-    // Temporary data is elsewhere, in a directory that no other server can get.
+    // Temporary data needs no guard, because no other server can get its directory.
     let guard = if temporary.is_none() { files.directory() } else { None };
     let is_new_store = temporary.is_none() && !data_dir::has_store(data_dir);
     let is_created = data_dir::is_unused(&settings.options);
-    // An unusable certificate must not leave a seeded store behind.
+    // Load the certificates first, so that an unusable one leaves no seeded store behind.
     let tls = store::load_tls(settings, root, mode).map_err(explain)?;
     let password = store::seed(settings, guard.as_ref(), mode).map_err(explain)?;
     let addresses: Vec<_> = sockets.iter().map(BoundSocket::address).collect();
@@ -133,7 +133,8 @@ fn start(
     if let Some(Err(error)) = guard.as_ref().map(|guard| guard.watch_store(data_dir)) {
         tracing::warn!(%error, "cannot watch the member directory");
     }
-    // The command would take a mistyped path for an empty cluster.
+    // Say that the store is new. Otherwise the command would take a mistyped path for an empty
+    // cluster.
     if is_new_store && plan.command.is_some() {
         ready::note_new_store(data_dir);
     }
@@ -161,7 +162,7 @@ fn start(
     }
     let revision = launch.node.view().revision();
     let failures = sender.clone();
-    // The receiver is gone if a signal came first.
+    // Ignore a failed send. The receiver is gone if a signal came first.
     let supervisor =
         ServerSupervisor::start(launch, move || _ = failures.send(Event::ServerFailed))?;
     log_serving(settings, &addresses);
@@ -257,7 +258,7 @@ fn stop(
     let data_dir = settings.options.data_dir.display();
     tracing::info!(name, %data_dir, "closing etcd server");
     let grace = match &ended {
-        // A successor may be waiting for the address.
+        // Stop quickly, because a successor may be waiting for the address.
         Err(Error::DirectoryLost) => SHORT_GRACE,
         _ => files.detached.as_ref().map_or(GRACE, |detached| detached.grace),
     };

@@ -131,7 +131,7 @@ fn remove_stale(kind: Kind, path: &Path) -> io::Result<()> {
         return Err(foreign());
     }
     if matches!(file.try_lock(), Err(TryLockError::WouldBlock))
-        || !is_at(&file, path) && path.exists()
+        || (!is_at(&file, path) && path.exists())
     {
         return Err(io::Error::new(io::ErrorKind::ResourceBusy, IN_USE));
     }
@@ -166,7 +166,7 @@ pub(super) fn announce(
     tracing::info!(endpoint, revision, milliseconds, "ready");
     if !quiet {
         let mut out = Output::stdout();
-        // A closed stdout must not stop the server.
+        // Ignore a failure, because a closed stdout must not stop the server.
         let _ = write!(
             out,
             "ekd: {endpoint}, {source}, revision {revision}, ready in {milliseconds} ms\n{exports}"

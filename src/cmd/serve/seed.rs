@@ -29,7 +29,8 @@ impl SeedFile {
     /// An existing store needs only root's password from the file, so the file may then be missing.
     pub(super) fn read(&self, auto_auth: bool, has_store: bool) -> Result<Option<Seed>, Error> {
         if has_store && self.is_remembered {
-            // Nobody asks for this seed now. `seed_change` reports it if it was edited.
+            // Skip a remembered seed for an existing store. `seed_change` reports it if it was
+            // edited.
             return Ok(None);
         }
         if let Some(path) = self.path.as_ref().filter(|path| has_store && !path.exists()) {

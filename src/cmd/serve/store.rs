@@ -37,7 +37,8 @@ pub(super) fn create_and_close(
 ) -> Result<Option<String>, Error> {
     create_temporary(settings, root)?;
     let seeded = seed(settings, None, mode)?;
-    // A server has written the seed, so opening the store again would find no other fault.
+    // Stop if seeding has created the store. A server has written it, so opening it again would
+    // find no other fault.
     if data_dir::has_store(&settings.options.data_dir) {
         return Ok(seeded);
     }
@@ -69,7 +70,8 @@ pub(super) fn seed(
     let has_store = data_dir::has_store(&settings.options.data_dir);
     let inherited = settings.inherited_password.as_ref().map(|password| password.0.as_str());
     if settings.is_restart && has_store {
-        // The seed may be gone, or have another password by now.
+        // Keep the previous server's password, because the seed may be gone, or have another one by
+        // now.
         return Ok(inherited.map(str::to_owned));
     }
     let Some(seed) = file.read(settings.auto_auth, has_store)? else {
@@ -145,8 +147,9 @@ pub(super) fn stored_login(
     if login.is_some() || !settings.auto_auth || has_certificate {
         return Ok(login);
     }
-    // Whoever has changed the password knows it, but the command of `ekd run` does not.
-    let is_harmless = settings.is_auto_auth_repeated || was_changed && !is_for_command;
+    // Accept a changed password, which the user knows. Refuse it for `ekd run`, whose command does
+    // not know it.
+    let is_harmless = settings.is_auto_auth_repeated || (was_changed && !is_for_command);
     if mode == Mode::Native && !is_harmless {
         return Err(Error::UnknownLogin);
     }
@@ -207,7 +210,7 @@ fn open(
         running.stop()?;
         return Err(Error::TokenKeys(error.text.to_string()));
     }
-    // A user may have disabled authentication since an earlier start.
+    // Only warn, because a user may have disabled authentication since an earlier start.
     if settings.auto_auth && !node.auth_enabled() && settings.is_auto_auth_repeated {
         tracing::warn!(
             "the server needs no login despite --auto-auth, because this store has authentication disabled"

@@ -56,7 +56,7 @@ impl TemporaryDir {
         };
         let mut directory = Self::hold(&path).map_err(Error::TempDir)?;
         directory.owns_data = true;
-        // A killed server has left its data.
+        // Remove any data that a killed server has left.
         directory.remove_data().map_err(Error::TempDir)?;
         Ok(directory)
     }
@@ -108,7 +108,8 @@ impl TemporaryDir {
 
 impl Drop for TemporaryDir {
     fn drop(&mut self) {
-        // Another error is already on its way to the user, or `close` has reported this one.
+        // Ignore a failure. Another error is already on its way to the user, or `close` has
+        // reported this one.
         let _ = self.release();
     }
 }

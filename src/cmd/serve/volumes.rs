@@ -42,7 +42,8 @@ impl Volumes {
     pub(super) fn read(is_drop_in: bool) -> Self {
         let has_marker =
             ["/.dockerenv", "/run/.containerenv"].iter().any(|it| Path::new(it).exists());
-        // The drop-in image declares no volume, so the user has added even the anonymous ones.
+        // In the drop-in image, count anonymous volumes too. It declares none, so the user has
+        // added them.
         Self::select(procfs::mounts("self"), has_marker, is_drop_in)
     }
 
@@ -50,7 +51,8 @@ impl Volumes {
         let mut volumes = Self { is_container: has_marker, ..Self::default() };
         for mount in mounts {
             if mount.point == Path::new("/") {
-                // containerd creates no marker file.
+                // Also detect a container by its overlay file system, because containerd creates no
+                // marker file.
                 volumes.is_container |= mount.file_system == "overlay";
             } else if mount.is_writable && (counts_anonymous || !is_anonymous(&mount.root)) {
                 volumes.mount_points.push(mount.point);
@@ -82,7 +84,7 @@ impl Volumes {
         };
         let usual = USUAL_PATHS.iter().map(Path::new);
         for volume in usual.filter(|path| self.mount_points.iter().any(|point| point == path)) {
-            // Another store beside the served one is no mistake.
+            // Skip a volume that holds the served store, even if it has another store too.
             if is_used(volume) && has_store(&data_dir) {
                 continue;
             }
@@ -97,7 +99,8 @@ impl Volumes {
                     "the data directory is outside the volume, so the keys are lost when the container is removed",
                     "to keep them",
                     suggested_dir(volume),
-                    // A container for development or CI can have this volume for any purpose.
+                    // A volume at `/data` proves a mistake only in our own images. Another
+                    // container can have it for any purpose.
                     volume != Path::new("/data") || own_image() != OwnImage::default(),
                 ),
             };

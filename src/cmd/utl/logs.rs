@@ -96,7 +96,8 @@ fn explain_logs(args: &LogsArgs, context: &mut UtlContext) -> Result<Exit, Error
             .hint("for example, run `journalctl -u etcd | ekutl logs`")
             .hint(CONTAINER_HINT));
     }
-    // The report prints whole seconds, and a time that is copied from it must include its row.
+    // Extend `--until` to the end of its second. The report prints whole seconds, and a time that
+    // is copied from it must include its row.
     let until = args.until.map(Time::end_of_whole_second);
     let options = LogTimeRange { since: args.since, until, now: Time::now() };
     let mut reader = LogReader::new(options);

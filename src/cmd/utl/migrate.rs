@@ -58,7 +58,7 @@ pub(super) fn run(args: &MigrateArgs, context: &mut UtlContext) -> Result<(), Er
     let input = Opened::plain(directory, WalChoice::of(args.wal_dir.as_deref()), context.mode);
     let place = context.data_dir(directory)?.with_wal_in(input.wal_dir());
     input.note_configured_wal();
-    // etcdutl ignores what would stop the server.
+    // Check for obstacles only in native mode, because etcdutl ignores them.
     let needs_check = context.mode == Mode::Native && !args.force;
     if args.dry_run || needs_check {
         let plan = maintain::plan(&storage, &place, &target, context.wait)?;

@@ -181,7 +181,7 @@ fn restore(args: &RestoreArgs, context: &UtlContext) -> Result<RestoreReport, Er
     let reads_settings = context.mode == Mode::Native && plan.wal_dir.is_none();
     let node_wal = if reads_settings { NodeWal::of(&data_dir) } else { None };
     if let Some(wal) = &node_wal {
-        // An occupied data directory is the first obstacle.
+        // Report an occupied data directory before any problem with the WAL.
         NewTarget::check(plan).map_err(target::explain)?;
         if wal.takes_new_member(args, context)? {
             plan.wal_dir = Some(&wal.directory);

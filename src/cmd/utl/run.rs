@@ -118,7 +118,8 @@ fn run(arguments: &[OsString], mode: Mode) -> Exit {
         };
         let error = context.reader.explain(error);
         print_error(&error, mode, arguments);
-        // For `verify`, exit code 1 means that the input is damaged.
+        // Use another exit code for a failure with `--strict-exit`, and for a failed write of
+        // `verify`, whose 1 means damage.
         let is_strict = globals.strict_exit || (verifying && *error.kind() == ErrorKind::Stdout);
         match error.exit(mode) {
             Exit::Error if is_strict => Exit::CannotTell,

@@ -49,7 +49,8 @@ impl DecodeArgs {
         let binary = hex::decode(&text).ok().or_else(|| BASE64_STANDARD.decode(&text).ok());
         let value = binary.as_deref().unwrap_or(value);
         let decode = |value| printer.decoder().decode(key, value, 0);
-        // etcdctl appends a newline, but a value can also end with that byte.
+        // Retry without a final newline, which etcdctl appends. Try the whole value first, because
+        // it can also end with that byte.
         let decoded = match (decode(value), value.strip_suffix(b"\n")) {
             (Err(_) | Ok(None), Some(shorter)) => decode(shorter),
             (decoded, _) => decoded,

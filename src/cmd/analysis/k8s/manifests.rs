@@ -79,10 +79,11 @@ impl KubernetesTask for ManifestFlags {
             found.manifests.retain(|manifest| manifest.is_selected);
             found.unreadable.retain(|(key, _)| selector.contains(key));
         }
-        // An exclusion can also name a dependency, which is outside the selection.
+        // Check the exclusions against all keys, because one can name a dependency outside the
+        // selection.
         find_mistakes(selector, &KeySelector::all(), &[], &[CandidateKeys::Live(source)])?
             .reject()?;
-        // A pipe to kubectl must get all manifests or none.
+        // Check before printing, because a pipe to kubectl must get all manifests or none.
         self.check(&found, selector)?;
         write_manifests(&mut found.manifests, &printer, out)?;
         out.flush()?;
@@ -95,7 +96,8 @@ impl KubernetesTask for ManifestFlags {
             self.report_omitted(&found);
         }
         self.report_warnings(&found.manifests);
-        // The process is about to exit, and freeing every field would keep one core busy.
+        // Leak the manifests. The process is about to exit, and freeing every field would keep one
+        // core busy.
         std::mem::forget(found);
         Ok(Exit::Success)
     }

@@ -26,9 +26,9 @@ impl ContextGuard {
         if !context.is_read_only() {
             return Self::default();
         }
-        let is_named = names_endpoint(flags, context) || names_pod(flags, context);
+        let names_target = names_endpoint(flags, context) || names_pod(flags, context);
         Self {
-            read_only: is_named.then(|| name.to_owned()),
+            read_only: names_target.then(|| name.to_owned()),
             container: context.container.clone().map(|container| (name.to_owned(), container)),
         }
     }
@@ -42,8 +42,9 @@ fn names_endpoint(flags: &Layer, context: &ClusterContext) -> bool {
 
 /// Compares `url`, which is one of `urls`, with `saved`, which is an endpoint of `context`.
 fn is_same_endpoint(url: &str, urls: &[String], saved: &str, context: &ClusterContext) -> bool {
-    // A tunnel and a local server can take turns on one port. Elsewhere, the address decides,
-    // because etcd can serve both kinds of client on it.
+    // On loopback, also compare the use of TLS, because a tunnel and a local server can take turns
+    // on one port. Elsewhere, compare only the address, because etcd can serve TLS and plaintext
+    // clients on it.
     let is_local = is_loopback(&Endpoint::parse(url, false).name);
     let saved_tls = uses_tls(saved, &context.endpoints, context.has_tls());
     let differs = uses_tls(url, urls, false).zip(saved_tls).is_some_and(|(a, b)| a != b);
@@ -59,7 +60,8 @@ fn uses_tls(url: &str, urls: &[String], has_settings: bool) -> Option<bool> {
     if uses(has_settings) == with_settings { Some(with_settings) } else { None }
 }
 
-/// A Pod without a namespace or a kubectl context may be the saved one.
+/// Returns whether `--pod` may name the context's Pod. An omitted namespace or kubectl context
+/// counts as a match.
 fn names_pod(flags: &Layer, context: &ClusterContext) -> bool {
     let (Some(pod), Some(saved)) = (flags.texts(Flag::Pod).pop(), &context.pod) else {
         return false;

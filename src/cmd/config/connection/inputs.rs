@@ -100,7 +100,8 @@ impl Inputs {
         let is_elsewhere = INDIRECT_TARGETS.into_iter().any(|flag| self.has(flag))
             || context.is_some_and(|context| !self.leads_to_local_server(context));
         if is_elsewhere {
-            // The endpoint stays, so that nothing falls back to the default port.
+            // Remove the local server's variables, but keep its endpoint, so that nothing falls
+            // back to the default port.
             let stays =
                 |flag: Flag| flag == Flag::Endpoints || !self.local.has_set(flag.variable());
             self.variables.retain(stays);

@@ -37,7 +37,8 @@ impl InstanceLogin {
     ) -> Result<Option<String>, String> {
         let needs_login = backup.auth_enabled();
         let works = |password: &String| needs_login && server::is_root_password(backup, password);
-        // The backup can be from before the user changed the generated password.
+        // Also try the generated password, because the backup can be from before the user changed
+        // it.
         let generated = server::generated_password(&self.data_dir);
         if let Some(password) = self.password.clone().into_iter().chain(generated).find(works) {
             return Ok(Some(password));
@@ -61,7 +62,8 @@ impl InstanceLogin {
             }
             "the backup needs a login, and ekd cannot confirm that you have it"
         } else {
-            // A damaged store must not block its own replacement.
+            // Accept the backup if the old store's login is unreadable. A damaged store must not
+            // block its own replacement.
             if self.password.is_none() && own.is_none() {
                 return Ok(None);
             }

@@ -149,7 +149,7 @@ impl Claim {
             handover: handover.clone(),
             command: OldCommand::default(),
         };
-        // A file that was copied here may have another mode.
+        // Set the mode again, because a file that was copied here may have another mode.
         rustix::fs::fchmod(&*self.file, rustix::fs::Mode::RUSR | rustix::fs::Mode::WUSR)?;
         (&*self.file).write_all(&serde_json::to_vec(&record)?)
     }
@@ -163,7 +163,8 @@ impl Claim {
 impl Drop for Claim {
     fn drop(&mut self) {
         let path = self.directory.join(LOCK_FILE);
-        // The user may have replaced the directory. Files that stay behind are harmless.
+        // Remove nothing if the user has replaced the directory. Files that stay behind are
+        // harmless.
         if !is_at(&self.file, &path) {
             return;
         }
@@ -196,7 +197,8 @@ fn check_current(values: &FlagValues, record: &Record) -> Result<(), Error> {
 
 /// Removes the temporary data of a killed server. A lock protects that of a running one.
 pub(super) fn remove_abandoned_data(directory: &Path) {
-    // As with `ekd.instance`, a file from a repository must not choose the path.
+    // Read the path only from a trusted file. As with `ekd.instance`, a file from a repository must
+    // not choose the path.
     if fs::symlink_metadata(directory.join(LOCK_FILE)).is_ok_and(|it| is_trusted(&it))
         && let Some(path) = Record::last(directory).and_then(|it| it.handover.temporary_dir)
     {

@@ -182,7 +182,8 @@ fn stop(line: &CommandLine) -> Result<Exit, Error> {
     let text = format!("no server is running in {}", absolute(&directory));
     let hints = neighbors.iter().map(neighbors::Neighbor::hint);
     print_error(&Diagnostic::new(text).hints(hints).to_string());
-    // Without a name, the user means the project's server, and that still runs.
+    // Fail if no instance was named and another server of this project still runs, because the user
+    // meant that one.
     let is_named = matches.contains_id("instance")
         || line.flags.iter().next().is_some()
         || directory != Path::new(&default_data_dir("default"));

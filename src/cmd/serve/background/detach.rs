@@ -211,7 +211,8 @@ impl Detached {
             claim.publish(endpoint, &self.log_files[0], variables, spec, handover, urls)?;
         }
         let (files, exports) = if self.is_restart {
-            // The user can be in another directory, and has the variables already.
+            // Print absolute paths and no exports. The user can be in another directory, and has
+            // the variables already.
             (self.log_files.iter().map(absolute).collect(), String::new())
         } else {
             (self.log_files.clone(), credentials.exports(endpoint))

@@ -41,7 +41,8 @@ impl Variables {
     pub(super) fn new(endpoint: &str, credentials: &Credentials) -> Self {
         let mut changes = child::variables(&[endpoint], credentials);
         if endpoint.starts_with("http://") || endpoint.starts_with("unix://") {
-            // Each of these makes a client use TLS on a `unix://` endpoint.
+            // Unset the TLS variables, because each of them makes a client use TLS on a `unix://`
+            // endpoint.
             changes.extend(Flag::TLS.map(|flag| (flag.variable(), None)));
         }
         Self::of(changes)

@@ -113,14 +113,15 @@ impl Server {
     pub(super) fn into_record(self, directory: &Path) -> Result<Option<Record>, Error> {
         let Some(record) = self.read_record(directory) else { return Ok(None) };
         if record.pid != self.pid.as_raw() {
-            // The endpoint and the paths of a container can mean something else here.
+            // Refuse a server in a container, because its endpoint and its paths can mean something
+            // else here.
             if innermost_pid(self.pid.as_raw()) == Some(record.pid) {
                 return Err(Error::InContainer { directory: directory.to_owned(), pid: self.pid });
             }
             // A new server has not yet emptied the file of a killed one.
             return Ok(None);
         }
-        // Without its data, the server is about to stop.
+        // A server whose data is gone does not count as ready, because it is about to stop.
         if record.store_inode.is_some_and(|inode| OwnedDirectory::is_store_gone(directory, inode)) {
             return Ok(None);
         }
@@ -136,11 +137,12 @@ impl Server {
 
     /// Returns when the server has released its lock, which it does last.
     pub(super) fn stop(&self) -> Result<(), Error> {
-        // After a long check by `ekd restart`, the PID could belong to another process.
+        // Signal only a server that still runs. After a long check by `ekd restart`, the PID could
+        // belong to another process.
         if matches!(self.is_running(), Ok(false)) {
             return Ok(());
         }
-        // A paused process handles SIGTERM only after SIGCONT.
+        // Send SIGCONT first, because a paused process does not handle SIGTERM.
         for signal in [Signal::SIGCONT, Signal::SIGTERM] {
             match kill(self.pid, signal) {
                 Ok(()) | Err(nix::Error::ESRCH) => {}

@@ -150,7 +150,8 @@ impl Instance {
             self.created.clone_from(&previous.created);
             self.members.clone_from(&previous.members);
             self.seed.clone_from(&previous.seed);
-            // The user can delete the old store, which is the only sign of the restore.
+            // Record a restored store now, because the user can delete the old store, which is the
+            // only sign of the restore.
             if previous.is_restored(directory) {
                 self.add_store(directory)?;
             }

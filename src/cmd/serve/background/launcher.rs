@@ -79,7 +79,7 @@ fn variable_names() -> impl Iterator<Item = String> {
             || OwnImage::is_own_variable(name)
             || name == IDENTITY_VARIABLE
             // That image also reads Bitnami's variables.
-            || is_drop_in && name.starts_with("ETCD_")
+            || (is_drop_in && name.starts_with("ETCD_"))
     };
     config::whole_environment().filter_map(|(name, _)| name.into_string().ok()).filter(has_effect)
 }

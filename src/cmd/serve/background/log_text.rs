@@ -22,7 +22,7 @@ fn from_json(line: &str) -> Option<String> {
     let level = take("level")?;
     let message = take("msg")?;
     fields.shift_remove("caller");
-    // Unlike a terminal's output, a log can span days.
+    // Keep the date. Unlike a terminal's output, a log can span days.
     let time = stamp.get(.."2026-01-02T15:04:05.000".len())?.replace('T', " ");
     let time = Color::Faint.paint(time);
     if message == "request"

@@ -116,7 +116,8 @@ impl StartSettings {
     /// Keeps the ports that the system has chosen. A user who asks again for any free port gets
     /// another one if necessary.
     pub(in crate::cmd::serve) fn apply(&self, settings: &mut ServeSettings) {
-        // The user may have disabled authentication, but another store must not lose its login.
+        // Count `--auto-auth` as repeated only for the instance's own store. The user may have
+        // disabled authentication, but another store must not lose its login.
         settings.is_auto_auth_repeated &= self.has_own_store;
         settings.keep_ports(&self.spec.ports);
         settings.may_change_ports =
@@ -156,7 +157,8 @@ impl StartSettings {
             wal_dir: settings.options.wal_dir.as_ref().map(absolute),
             ..Instance::read_trusted(directory).unwrap_or_default()
         };
-        // The error of the start is already on its way to the user.
+        // Ignore a failure to save, because the error of the start is already on its way to the
+        // user.
         if !self.is_read_only
             && let Ok(saved) = instance.save(directory, &[directory])
         {

@@ -34,14 +34,14 @@ pub(super) fn find(wanted: &Path) -> Vec<Neighbor> {
         |path: &Path| home.as_ref().is_some_and(|home| path != home && path.starts_with(home));
     let name = name_of(wanted);
     let mut neighbors = Vec::new();
-    // Without an index, there is nothing to name.
+    // Treat an unreadable index as empty.
     for directory in index::directories().unwrap_or_default() {
         let place = place_of(&directory);
         let is_near = here.starts_with(&place);
         // Any project can have an instance with the default name, so that name identifies none.
         let has_name = name != "default" && name_of(&directory) == name;
         if (is_near || has_name) && matches!(Server::of_instance(&directory), Ok(Some(_))) {
-            let is_in_project = place == here || is_near && is_below_home(&place);
+            let is_in_project = place == here || (is_near && is_below_home(&place));
             neighbors.push(Neighbor { directory, is_in_project });
         }
     }

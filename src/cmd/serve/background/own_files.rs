@@ -63,7 +63,8 @@ impl OwnFiles {
         let is_restored = instance.is_restored(store);
         let mut parts =
             vec![(own_wal, is_wal_file as fn(&str) -> bool), (snap.clone(), is_snap_file)];
-        // A copy of the directory names the WAL of its original.
+        // Add a separate WAL only if it belongs to this store. A copy of the directory names the
+        // WAL of its original.
         if let Some(wal) = instance.wal_dir.as_deref().map(Path::new)
             && (is_restored || instance.has_created(&snap))
             && instance.has_directory(wal)

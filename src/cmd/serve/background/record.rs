@@ -106,10 +106,11 @@ impl Record {
         let mut flags = self.flags.diff(&SettingMap::effective(values));
         flags.retain(|&flag| {
             let is_used_up =
-                flag.has(Property::Bootstrap) || flag == Flag::Seed && !values.is_temporary();
+                flag.has(Property::Bootstrap) || (flag == Flag::Seed && !values.is_temporary());
             // The release that has started the server had another default.
             let is_old_default = flag == Flag::GuardMembership && self.launcher.is_none();
-            values.is_set(flag) || !is_used_up && !is_old_default
+            let ignores_default = is_used_up || is_old_default;
+            values.is_set(flag) || !ignores_default
         });
         flags
     }
@@ -122,7 +123,8 @@ pub(super) fn input_version(values: &FlagValues) -> Option<String> {
     let Some(seed) = values.path(Flag::Seed) else {
         return backup_version(split_location(&values.path(Flag::From)?).0);
     };
-    // On macOS, opening a path in /dev/fd shares the position with the server's own read.
+    // Do not hash a stream. On macOS, opening a path in /dev/fd shares the position with the
+    // server's own read.
     if is_stream(&seed) {
         return None;
     }
@@ -143,7 +145,7 @@ fn backup_version(path: &Path) -> Option<String> {
     let root = path.canonicalize().ok().filter(|it| it.is_file() || it.is_dir())?;
     let mut bytes = 0_u64;
     let mut newest = (0, 0);
-    // An entry can vanish while a recorder writes the backup.
+    // Skip unreadable entries, because one can vanish while a recorder writes the backup.
     let entries = WalkDir::new(root).max_depth(MAX_DEPTH).into_iter().flatten();
     for file in entries.filter_map(|it| it.metadata().ok()).filter(fs::Metadata::is_file) {
         bytes = bytes.wrapping_add(file.len());

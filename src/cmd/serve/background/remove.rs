@@ -33,7 +33,7 @@ pub(super) struct Consent {
 
 /// Returns the absolute path of a directory that is no link.
 pub(super) fn reject_link(directory: &Path) -> Result<PathBuf, Error> {
-    // With a trailing slash, the system would resolve a link.
+    // Remove a trailing slash, with which the system would resolve a link.
     let directory = PathBuf::from_iter(Path::new(&absolute(directory)).components());
     if directory.is_symlink() {
         let target = directory.canonicalize().map_err(at(&directory))?;
@@ -52,14 +52,16 @@ pub(super) fn remove(directory: &Path, consent: Consent) -> Result<Exit, Error> 
         return Ok(Exit::Success);
     }
     let has = |own: &str| names.iter().any(|name| name == own);
-    // Only a ready server says whether its data is temporary.
+    // Wait for a server that is starting, because only a ready server says whether its data is
+    // temporary.
     if Server::in_directory(directory)?.is_some() && Record::last(directory).is_none() {
         ready_server(directory)?;
     }
     let server = Server::of_instance(directory)?;
     let record = Record::last(directory);
-    // A script that removed its temporary server this way would delete the stored instance whenever
-    // that server had failed to start.
+    // Refuse if a temporary server uses a directory that also has stored data. A script that
+    // removed its temporary server this way would delete the stored instance whenever that server
+    // had failed to start.
     if record.is_some_and(|record| record.is_temporary) && has(layout::MEMBER) {
         return Err(Error::Borrowed(directory.clone()));
     }
@@ -82,7 +84,8 @@ pub(super) fn remove(directory: &Path, consent: Consent) -> Result<Exit, Error> 
     index::remove(&canonical);
     let mut kept = names_in(directory)?;
     kept.retain(|name| name != GITIGNORE);
-    // Without a log, the next start would take a kept backup for the data that it should serve.
+    // Leave an empty log. Without one, the next start would take a kept backup for the data that it
+    // should serve.
     if !kept.is_empty() && likely_mistake(directory).is_some() {
         open_private(directory, LOG_FILE).map_err(at(directory))?;
     }
@@ -115,7 +118,7 @@ fn check_unused(files: &OwnFiles) -> Result<(), Error> {
 /// Holds the locks of a start, so that none can use a store that is half deleted.
 fn delete(directory: &Path, consent: Consent) -> Result<(), Error> {
     let _lock = lock_directory(directory, false)?.ok_or(Error::Unsettled(directory.to_owned()))?;
-    // The files may have changed during the question.
+    // List the files again, because they may have changed during the question.
     let deleted = OwnFiles::find(directory, consent).and_then(|files| {
         let _cluster_lock = if files.is_cluster {
             Some(local_cluster::lock(directory).map_err(|error| Error::Flags(error.to_string()))?)

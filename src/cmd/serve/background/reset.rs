@@ -41,7 +41,8 @@ pub(super) fn reset(directory: &Path, flags: &FlagValues, consent: Consent) -> R
     if !directory.is_dir() {
         return Err(Error::NothingToReset(directory.to_owned()));
     }
-    // Two resets share the staging directory. Not every file system has locks.
+    // Take turns with other resets, which share the staging directory. Ignore a failure, because
+    // not every file system has locks.
     let turn = File::open(directory).map_err(at(directory))?;
     let _ = turn.lock();
     let running = find(directory)?;
@@ -212,7 +213,7 @@ fn install(
 ) -> Result<(), Error> {
     let _lock = lock_directory(directory, false)?.ok_or(Error::Unsettled(directory.to_owned()))?;
     check_database(directory, File::try_lock)?;
-    // The files may have changed during the question.
+    // Check the files again, because they may have changed during the question.
     OwnFiles::find(directory, consent)?;
     replace(directory, built, next).map_err(at(directory))
 }
@@ -255,7 +256,8 @@ struct Staging {
 impl Staging {
     fn create(parent: &Path) -> Result<Self, Error> {
         let shared = parent.join(RESET_DIR);
-        // Whatever stays of an earlier reset is harmless, unless it is in the way.
+        // Ignore a failure. Whatever stays of an earlier reset is harmless, unless it is in the
+        // way.
         let _ = fs::remove_dir_all(&shared);
         let own = shared.join(std::process::id().to_string());
         DirBuilder::new().recursive(true).mode(0o700).create(&own).map_err(at(&own))?;
@@ -265,7 +267,7 @@ impl Staging {
 
 impl Drop for Staging {
     fn drop(&mut self) {
-        // The next reset, or `ekd rm`, tries again.
+        // Ignore a failure. The next reset, or `ekd rm`, tries again.
         let _ = fs::remove_dir_all(&self.shared);
     }
 }

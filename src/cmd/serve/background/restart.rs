@@ -81,12 +81,14 @@ impl<'a> Successor<'a> {
                 _ => return Err(Error::UnknownStart { directory: directory.to_owned() }),
             },
         };
-        // The new server would run as this user, with settings that the file's owner can edit.
+        // Refuse another user's server. The new server would run as this user, with settings that
+        // the file's owner can edit.
         let user = rustix::process::geteuid().as_raw();
         if next.launcher.user != user || server.file_owner().map_err(at(directory))? != user {
             return Err(Error::OtherUser(directory.to_owned()));
         }
-        // It has done its work, and would remove any learner that has joined since.
+        // Drop `--force-new-cluster`. It has done its work, and would remove any learner that has
+        // joined since.
         next.spec.settings.retain(|flag, _| flag != Flag::ForceNewCluster);
         let handover = Handover { ports: next.spec.ports.clone(), ..record.handover.clone() };
         let hold = |path: &str| {
@@ -274,7 +276,8 @@ pub(super) fn stopped_instance(directory: &Path) -> Result<Option<Instance>, Err
     if Server::of_cluster(directory)?.is_some() {
         return Err(Error::Cluster(directory.to_owned()));
     }
-    // The stored instance is no replacement for a temporary server that was killed.
+    // Refuse after a temporary server was killed, because the stored instance is no replacement for
+    // it.
     if Record::last(directory).is_some_and(|it| it.is_temporary) {
         return Err(Error::NothingToRestart(directory.to_owned()));
     }
@@ -283,7 +286,7 @@ pub(super) fn stopped_instance(directory: &Path) -> Result<Option<Instance>, Err
 
 pub(super) fn find(directory: &Path) -> Result<Option<(Server, Record)>, Error> {
     match ready_server(directory) {
-        // A server that hangs is a good reason for a restart.
+        // Also restart a server that hangs.
         Ok(Some(_)) | Err(Error::Unresponsive(_)) => {}
         Ok(None) => return Ok(None),
         Err(error) => return Err(error),

@@ -65,15 +65,16 @@ impl Predecessor {
     ) -> Result<(), String> {
         let changed = self.check_changes(values)?;
         // A store that exists does not need its seed.
-        let is_read =
-            |flag: &Flag| flag.has(Property::Input) || *flag == Flag::Seed && values.is_temporary();
+        let is_read = |flag: &Flag| {
+            flag.has(Property::Input) || (*flag == Flag::Seed && values.is_temporary())
+        };
         for flag in Flag::all().filter(is_read) {
             values.path(flag).map_or(Ok(()), |path| self.check_rereadable(flag, &path))?;
         }
         settings.take_over(self.handover.clone());
         check_start(values, &mut settings, &self.record.handover.ports, mode)?;
         let describe = |error: Error| error.diagnostic().to_string();
-        if settings.backup.is_some() || settings.ephemeral && settings.seed.path.is_some() {
+        if settings.backup.is_some() || (settings.ephemeral && settings.seed.path.is_some()) {
             let password = load_trial_store(settings, root_password, mode).map_err(describe)?;
             let is_asked_for = changed.contains(&Flag::Seed) || changed.contains(&Flag::AutoAuth);
             if password != self.record.handover.root_password && !is_asked_for {

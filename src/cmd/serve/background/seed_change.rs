@@ -12,7 +12,8 @@ use crate::deployment::server_config::{Flag, FlagValues};
 
 /// Returns the hint with the command that gives the instance the seed and the login of `values`.
 pub(in crate::cmd::serve) fn reset_hint(values: &FlagValues) -> String {
-    // This process can have another working directory than the user's shell.
+    // Use absolute paths, because this process can have another working directory than the user's
+    // shell.
     let spell = |path: PathBuf| quote_path(absolute(path).as_ref());
     let mut command = format!("ekd reset --data-dir {}", spell(values.data_dir()));
     if let Some(seed) = values.path(Flag::Seed) {

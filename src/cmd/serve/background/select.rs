@@ -42,7 +42,7 @@ fn nearby(word: &str) -> Option<PathBuf> {
 
 /// Returns the directories that `ekd list` shows under this name.
 fn listed(name: &str) -> Vec<PathBuf> {
-    // Without an index, no name is listed.
+    // Treat an unreadable index as empty.
     let mut directories = index::directories().unwrap_or_default();
     // Any project can have an instance with the default name, so that name identifies none.
     directories.retain(|directory| name_of(directory) == name && name != "default");

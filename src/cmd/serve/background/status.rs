@@ -104,7 +104,8 @@ fn is_auth_enabled(record: &Record) -> Option<bool> {
     let mut tls = Tls::default();
     if uses_tls(record) {
         let [_, cert, key] = TLS_VARIABLES.map(|name| record.variables.get(name).map(Into::into));
-        // The lock has identified the server, and the call sends no secret.
+        // Do not verify the certificate. The lock has identified the server, and the call sends no
+        // secret.
         tls = Tls { cert, key, skip_verify: true, ..tls };
     }
     let endpoints = vec![record.endpoint.clone()];

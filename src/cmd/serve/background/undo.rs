@@ -42,7 +42,7 @@ pub(super) fn render(syntax: Syntax) -> Result<String, Error> {
     } else if is_pinned() {
         note("there is no `ekd env` to undo, so this shell keeps its endpoint");
     } else {
-        // Pasted exports have set these.
+        // Remove the variables that pasted exports have set.
         let names = ENDPOINT_VARIABLES.into_iter().chain(CREDENTIAL_VARIABLES);
         for name in names.filter(|name| shell.has_set(name)).chain([MARKER]) {
             script.remove(name);
@@ -101,7 +101,7 @@ fn undo(script: &mut Script, call: &EnvCall, shell: &LocalServer) -> Result<(), 
 
 fn earlier_target(call: &EnvCall, previous: Option<&EnvCall>, script: &Script) -> Target {
     let was_dropped = call.depth > 1 && call.saved_value(LAST_CALL).is_none();
-    if was_dropped || !script.can_copy() && selects_cluster(|name| call.saved_value(name)) {
+    if was_dropped || (!script.can_copy() && selects_cluster(|name| call.saved_value(name))) {
         return Target::NotSaved;
     }
     let (Some(previous), Some(endpoint)) = (previous, call.saved_value(OWN_ENDPOINT)) else {
@@ -148,6 +148,7 @@ pub(super) fn stale_shell_note(endpoint: &str) -> Option<Diagnostic> {
     if !is_set_by_ekd && config::variable(OWN_ENDPOINT).is_none() {
         return Some(note.hint(unset_hint(&[ENDPOINTS])));
     }
-    // This shell had another local server, and `unset` would lead past it to a real cluster.
+    // Give no hint. This shell had another local server, and `unset` would lead past it to a real
+    // cluster.
     Some(note)
 }

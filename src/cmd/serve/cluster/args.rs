@@ -98,7 +98,8 @@ fn parse(args: &[OsString]) -> Result<Invocation<'_>, String> {
             "port" => run.port = port(value()?)?,
             "etcd" => run.etcd = Some(value()?.into()),
             _ if SHARED_FLAGS.iter().any(|(shared, _)| shared.name() == name) => {
-                // An unset shell variable must not turn into an empty or temporary cluster.
+                // Reject an empty value. An unset shell variable must not turn into an empty or
+                // temporary cluster.
                 if kind != Some(FlagKind::Bool) {
                     value()?;
                 }

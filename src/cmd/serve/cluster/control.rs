@@ -113,7 +113,7 @@ fn render(request: &Request, reply: &Reply, is_json: bool) -> io::Result<String>
         Action::Heal => "healed",
     };
     let names = if reply.affected.is_empty() { "no member" } else { &reply.affected.join(", ") };
-    // Without the wait, the leader may be about to change.
+    // Name no leader without the wait, because it may be about to change.
     if !request.wait {
         return Ok(format!("{done} {names}\n"));
     }

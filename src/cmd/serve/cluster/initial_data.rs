@@ -51,7 +51,7 @@ pub(super) fn restore(
     let origin = origin_of(backup);
     if !directory.is_new() {
         let data_dir = directory.root().display();
-        // Nothing shows that stdin has the same data as before.
+        // Always refuse stdin, because nothing shows that it has the same data as before.
         if directory.origin() != Some(&origin) || backup.path == Path::new("-") {
             return Err(Error::Flags(format!(
                 "{data_dir} already holds a cluster with other data; remove --from, or choose another --data-dir"
@@ -102,7 +102,7 @@ pub(super) fn seed(
             ControlFlow::Continue(())
         })?;
         directory.load(&server::check_backup(&seeded, scratch, true)?, etcd, &args.etcd_flags)?;
-        // The whole scratch directory is removed on exit.
+        // Ignore a failure, because the whole scratch directory is removed on exit.
         let _ = std::fs::remove_dir_all(&options.data_dir);
         password
     } else {

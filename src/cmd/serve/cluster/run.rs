@@ -79,7 +79,7 @@ fn check(args: &RunArgs<'_>) -> Result<Option<Backup>, Error> {
 
 fn run(mut args: RunArgs<'_>) -> Result<Ended, Error> {
     let started = Instant::now();
-    // The flags of the other variables do not exist for a cluster.
+    // Read only the seed's variable, because a cluster lacks the flags of the others.
     let seed = config::whole_environment().filter(|(name, _)| name == own_variables::SEED);
     own_variables::read(&mut args.values, &Vec::from_iter(seed)).map_err(Error::Flags)?;
     let backup = check(&args)?;
@@ -147,12 +147,13 @@ fn run(mut args: RunArgs<'_>) -> Result<Ended, Error> {
     )?;
     drop(startup);
 
-    // Bound again, so that the file is removed before the members stop.
+    // Bind the variable again, so that the file is removed before the members stop.
     let mut ready_file = ready_file;
     let endpoints = status.endpoints().join(",");
     let new_members = if is_new { &status.members[..] } else { &[] };
     let new_stores = new_members.iter().map(|member| &*member.data_dir);
-    // A wrapper that `--etcd` names can keep the data elsewhere.
+    // Record only the stores that exist, because a wrapper that `--etcd` names can keep the data
+    // elsewhere.
     let new_stores = new_stores.filter(|store| crate::cmd::serve::data_dir::has_store(store));
     let saved = save_cluster(&root, &endpoints, &Vec::from_iter(new_stores), generated)
         .map_err(Error::Record)?;

@@ -14,7 +14,8 @@ pub(super) fn options(values: &mut FlagValues) -> Result<AuthOptions, String> {
     }
     let ttl = Duration::from_secs(values.uint(Flag::AuthTokenTtl));
     let duration = |text: &str| text.parse::<GoDuration>().ok().map(|parsed| parsed.wait());
-    // A server without auth needs no keys, and only its data says whether auth is enabled.
+    // Only warn about an unusable token provider. A server without auth needs no keys, and only its
+    // data says whether auth is enabled.
     let tokens = TokenProvider::parse(spec, ttl, duration).unwrap_or_else(|error| {
         values.warn(format!("--auth-token is unusable, so auth cannot be enabled: {error}"));
         TokenProvider::Unusable(error.to_string())

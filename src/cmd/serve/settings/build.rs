@@ -83,7 +83,7 @@ impl ServeSettings {
         check_unused(values)?;
         let mut options = options(values, election_ms)?;
         if mode == Mode::Compat {
-            options.rules.guard &= values.is_set(Flag::GuardMembership);
+            options.rules.guard = options.rules.guard && values.is_set(Flag::GuardMembership);
         }
         let ephemeral = values.boolean(Flag::Ephemeral);
         if !matches!(values.text(Flag::Metrics), "" | "basic" | "extensive") {
@@ -217,7 +217,8 @@ fn options(values: &FlagValues, election_ms: u64) -> Result<ServerOptions, Strin
     options.features = FEATURES.map(|feature| (feature, values.gate(feature.name))).to_vec();
     options.lease_checkpoint = values.gate("LeaseCheckpoint");
     options.warn_apply = values.duration(Flag::WarningApplyDuration);
-    // A background start must end, even if etcd takes the directory at the same moment.
+    // Limit the wait for the lock in a background start, which must end even if etcd takes the
+    // directory at the same moment.
     options.lock_timeout = values.boolean(Flag::Detach).then_some(DATABASE_TIMEOUT);
     Ok(options)
 }
@@ -229,7 +230,7 @@ fn limits(values: &FlagValues) -> TransportLimits {
     TransportLimits {
         receive: values.count(Flag::MaxRequestBytes).saturating_add(GRPC_OVERHEAD_BYTES),
         // As in etcd, both extremes mean no limit.
-        streams: streams.filter(|max| ![0, u32::MAX].contains(max)),
+        streams: streams.filter(|max| *max != 0 && *max != u32::MAX),
         ping_after: (!interval.is_zero() && !timeout.is_zero()).then_some(interval),
         ping_timeout: timeout,
         ..TransportLimits::default()

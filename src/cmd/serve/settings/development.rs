@@ -18,7 +18,7 @@ pub(super) fn expand_auto_mtls(values: &mut FlagValues) -> Result<(), String> {
     if !values.is_set(Flag::ClientCertAuth) {
         values.put(Flag::ClientCertAuth, "true");
     }
-    // The default listen URL is plaintext.
+    // Listen through `--port`, because the default listen URL is plaintext.
     if !values.is_set(Flag::Port) && !values.is_set(Flag::ListenClientUrls) {
         values.put(Flag::Port, "2379");
     }
@@ -31,7 +31,8 @@ pub(crate) fn check(values: &FlagValues, listeners: &[ListenerSettings]) -> Resu
     if values.is_set(Flag::Seed) && !seed {
         return Err("--seed is empty; give it a file or remove it".to_owned());
     }
-    // Without a backup, the server would open the default data directory for writing.
+    // Reject an empty `--from`. Without a backup, the server would open the default data directory
+    // for writing.
     if values.is_set(Flag::From) && !from {
         return Err("--from is empty; give it a backup or remove it".to_owned());
     }

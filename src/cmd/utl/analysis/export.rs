@@ -5,7 +5,8 @@ use std::ffi::OsString;
 use super::deleted::{FROM_WAL_HINT, NO_WAL, check_from_wal, note_wal_limit};
 use super::source::{SourceArgs, one_input};
 use crate::base::diagnostic::Diagnostic;
-use crate::cmd::analysis::{ExportFlags, SummaryFormat};
+use crate::cmd::analysis::{Export, ExportFlags, SummaryFormat};
+use crate::cmd::input::Opened;
 use crate::cmd::offline::{KeyInput, file_source};
 use crate::cmd::selection::CandidateKeys;
 use crate::cmd::utl::UtlContext;
@@ -32,58 +33,71 @@ pub(super) fn run(args: &ExportArgs, context: &mut UtlContext) -> Result<Exit, E
     let prepared = args.flags.prepare(&args.args, 1, args.source.force());
     let (mut export, files) = prepared.map_err(Error::usage)?;
     let format = SummaryFormat::of(context.output()?.format);
-    let input = match args.source.input(one_input("export", &files)?, context)? {
-        KeyInput::Database(input) => input,
-        KeyInput::File(_) if args.from_wal => return Err(Error::new(NO_WAL)),
-        file => {
-            if let KeyInput::File(keys) = &file {
-                check_convertible(keys, &export.selector, args.flags.skips_leased())?;
-                export.of_source = Extent::of_file(keys);
-            }
-            args.source.read(&file, export.revision, context, |keys, context| {
+    let input = args.source.input(one_input("export", &files)?, context)?;
+    match &input {
+        KeyInput::File(_) if args.from_wal => Err(Error::new(NO_WAL)),
+        KeyInput::Database(database) if args.from_wal => {
+            export_from_wal(args, &export, database, format, context)
+        }
+        KeyInput::Database(database) => export_database(args, &export, database, format, context),
+        KeyInput::File(keys) => {
+            check_convertible(keys, &export.selector, args.flags.skips_leased())?;
+            export.of_source = Extent::of_file(keys);
+            args.source.read(&input, export.revision, context, |keys, context| {
                 Ok(export.run(keys.source(), format, &mut context.out)?)
             })?;
-            return Ok(Exit::Success);
+            Ok(Exit::Success)
         }
-    };
-    if args.from_wal {
-        check_from_wal(args.flags.deleted, export.revision)?;
-        return args.source.open_wal_history(
-            &input,
-            WalUse::Changes,
-            context,
-            |history, context| {
-                let deletions = history.deletions(&export.selector, &|key| {
-                    context.warn(format_args!(
-                        "left out {}, whose puts may all have been rejected; use --exact-key \
-                     to export it",
-                        key.escape_ascii()
-                    ));
-                })?;
-                note_wal_limit(history);
-                let ttls = history.lease_ttls();
-                let ttl = |ids: &[i64]| Ok(ids.iter().map(|id| ttls.get(id).copied()).collect());
-                let mut all = Vec::new();
-                if !export.selector.patterns().exclusions.is_empty() {
-                    for deletion in
-                        history.deletions(&export.selector.without_exclusions(), &|_| {})?.keys
-                    {
-                        all.push(deletion?.last.pair.key);
-                    }
-                }
-                export.run_deleted(
-                    deletions,
-                    CandidateKeys::Listed(&all),
-                    history.revision(),
-                    &ttl,
-                    format,
-                    &mut context.out,
-                )?;
-                Ok(Exit::Success)
-            },
-        );
     }
-    args.source.open(&input, context, |rows, context| {
+}
+
+fn export_from_wal(
+    args: &ExportArgs,
+    export: &Export<'_>,
+    input: &Opened,
+    format: SummaryFormat,
+    context: &mut UtlContext,
+) -> Result<Exit, Error> {
+    check_from_wal(args.flags.deleted, export.revision)?;
+    args.source.open_wal_history(input, WalUse::Changes, context, |history, context| {
+        let deletions = history.deletions(&export.selector, &|key| {
+            context.warn(format_args!(
+                "left out {}, whose puts may all have been rejected; use --exact-key \
+                 to export it",
+                key.escape_ascii()
+            ));
+        })?;
+        note_wal_limit(history);
+        let ttls = history.lease_ttls();
+        let ttl = |ids: &[i64]| Ok(ids.iter().map(|id| ttls.get(id).copied()).collect());
+        // List the deleted keys without the exclusions, to find an exclusion that matches none.
+        let mut keys_before_exclusions = Vec::new();
+        if !export.selector.patterns().exclusions.is_empty() {
+            let selector = export.selector.without_exclusions();
+            for deletion in history.deletions(&selector, &|_| {})?.keys {
+                keys_before_exclusions.push(deletion?.last.pair.key);
+            }
+        }
+        export.run_deleted(
+            deletions,
+            CandidateKeys::Listed(&keys_before_exclusions),
+            history.revision(),
+            &ttl,
+            format,
+            &mut context.out,
+        )?;
+        Ok(Exit::Success)
+    })
+}
+
+fn export_database(
+    args: &ExportArgs,
+    export: &Export<'_>,
+    input: &Opened,
+    format: SummaryFormat,
+    context: &mut UtlContext,
+) -> Result<Exit, Error> {
+    args.source.open(input, context, |rows, context| {
         let wal_may_help = args.flags.deleted && rows.compact_revision() > 0;
         let summary = export
             .run(&file_source(rows, export.revision)?, format, &mut context.out)
@@ -95,8 +109,9 @@ pub(super) fn run(args: &ExportArgs, context: &mut UtlContext) -> Result<Exit, E
     })
 }
 
-/// Rejects the output of `get` if an export would claim more than that file shows. A checksum would
-/// vouch for an incomplete file, and a lease without a TTL would count as ended.
+/// Rejects output of `get` that may be incomplete or that has leased keys. The export's checksum
+/// would make incomplete data look complete. `get` prints no TTLs, so an import would treat the
+/// leases as expired.
 fn check_convertible(
     file: &KeyFile,
     selector: &KeySelector,

@@ -96,7 +96,8 @@ pub(super) fn run(args: &HistoryArgs, context: &mut UtlContext) -> Result<Exit, 
         if history.compact_revision > 0 && first.is_none_or(|pair| pair.version != 1) {
             context.note(Diagnostic::lone_hint(FROM_WAL_HINT));
         }
-        if !args.who || !input.path().is_dir() && opened.member().is_none() {
+        let has_wal = || input.path().is_dir() || opened.member().is_some();
+        if !args.who || !has_wal() {
             return printer.show(history, None, None, context);
         }
         // The WAL is read second, so it has these revisions even if the member is running.

@@ -59,7 +59,7 @@ pub(super) fn run(args: &ReportArgs, context: &mut UtlContext) -> Result<Exit, E
             progress.update(done, total)
         }))
     };
-    // The findings of the report cover what the checks would refuse.
+    // Accept any damage, because the report lists it among its findings.
     let checks = Checks { accept: AcceptedLosses::Everything, ..Checks::new(InputUsage::Read) };
     let overview = if verified.kind != Kind::Snapshot
         && let Ok(source) = source::open(files, checks)

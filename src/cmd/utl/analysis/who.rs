@@ -87,8 +87,9 @@ impl FindWho for WhoFinder<'_> {
 
     fn unproven(&self) -> Box<dyn Iterator<Item = io::Result<UnprovenRequest>> + '_> {
         Box::new(self.senders.iter().flat_map(|senders| {
-            let open = (0..senders.is_matched.len()).filter(|at| !senders.is_matched[*at].get());
-            open.flat_map(|position| match senders.describe(position) {
+            let unmatched =
+                (0..senders.is_matched.len()).filter(|at| !senders.is_matched[*at].get());
+            unmatched.flat_map(|position| match senders.describe(position) {
                 Ok(requests) => requests.into_iter().map(Ok).collect(),
                 Err(error) => vec![Err(io::Error::other(error))],
             })

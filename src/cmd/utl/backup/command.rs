@@ -142,7 +142,7 @@ pub(super) fn with_progress<T>(
 pub(in crate::cmd::utl) fn run(args: &BackupArgs, context: &mut UtlContext) -> Result<Exit, Error> {
     let output = context.output()?;
     let format = SummaryFormat::of(output.format);
-    // Exit code 1 is a verdict of `list` and `verify`.
+    // Use another exit code for a failure, because 1 is a verdict of `list` and `verify`.
     let no_verdict = |failure: Error| match failure.exit(Mode::Native) {
         Exit::BadArgs => failure,
         _ => failure.with_exit(Exit::CannotTell),

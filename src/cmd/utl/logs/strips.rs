@@ -17,8 +17,8 @@ pub(super) fn rows(report: &ServerLogReport, clock: &Clock, columns: usize) -> V
         return Vec::new();
     };
     let column = |time: Time| {
-        let share = time.since(first).div_duration_f64(last.since(first));
-        ((share * columns as f64) as usize).min(columns - 1)
+        let fraction = time.since(first).div_duration_f64(last.since(first));
+        ((fraction * columns as f64) as usize).min(columns - 1)
     };
     let sums = |member: &LoggedMember, count: fn(&SlowActivity) -> u64| {
         let mut sums = vec![0; columns];

@@ -347,7 +347,7 @@ impl Printer<'_> {
         if !harmless.is_empty() {
             self.line("  Harmless: ", &Vec::from_iter(harmless.keys().copied()).join(", "))?;
         }
-        // The notes on skipped files come first, and a directory can have many.
+        // Hide the first notes, which are about skipped files. A directory can have many of those.
         let hidden = notes.len().saturating_sub(self.limit(MAX_NOTES));
         notes[hidden..].iter().try_for_each(|note| self.line("  Note: ", note))?;
         self.omitted("  ", hidden, "more note")

@@ -57,7 +57,8 @@ pub(super) fn copy(
 ) -> Result<Option<DataCopy>, String> {
     let Some(Workload::Container(container)) = &settings.workload else { return Ok(None) };
     let Some(directory) = settings.own_data_dir() else { return Ok(None) };
-    // An empty volume proves nothing, because some drivers mount it only while it is in use.
+    // Skip the copy only if the volume shows the member. An empty volume proves nothing, because
+    // some drivers mount it only while it is in use.
     let volume = settings.data_dir().ok();
     if volume.as_ref().is_some_and(|path| fs::read_dir(path.join(layout::MEMBER)).is_ok()) {
         return Ok(None);

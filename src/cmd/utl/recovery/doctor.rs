@@ -104,7 +104,8 @@ fn diagnose_files(
     input.wal_dir = input.wal_dir.or(wal.as_deref());
     let settings = settings_of(opened.path()).unwrap_or_default();
     let mut diagnosis = diagnose(input, version, archive, &settings).map_err(|error| {
-        // A backup is not recognized after its start was lost, or after text was put before it.
+        // Suggest salvage for an unknown file. A backup is not recognized after its start was lost,
+        // or after text was put before it.
         let is_foreign = matches!(error, recovery::Error::Verify(VerifyError::Foreign { .. }));
         let salvage = salvage_hint(argument, None, &input_flags(&context.given));
         let hint = format!("if it is a damaged backup and you have no other copy, {salvage}");
@@ -223,7 +224,8 @@ impl Show for Diagnosis {
         colored_section(out, Color::Warning, "Warnings", &self.warnings)?;
         self.node.iter().try_for_each(|node| write_slow_requests(out, node))?;
         section(out, "Not checked", self.node.as_ref().map_or(&[], |node| &node.skipped))?;
-        // The next upgrade would only distract from an incident.
+        // Leave out the upgrade notes if a node has a problem, because they would distract from the
+        // incident.
         if self.node.is_none() || self.causes.is_empty() {
             section(out, "Before an upgrade", &first(&self.upgrade_blockers))?;
         }
@@ -241,7 +243,7 @@ fn write_file_heading(out: &mut dyn Write, diagnosis: &Diagnosis, outcome: &str)
     let outcome = verdict_color(diagnosis).paint(outcome);
     let condition = if diagnosis.is_directory { "" } else { "Restored from this file, " };
     match diagnosis.verdict {
-        // An empty directory records no version.
+        // Name no version, because an empty directory records none.
         "empty" => writeln!(out, "etcd {outcome}.")?,
         _ => writeln!(out, "{condition}etcd {} {outcome}.", diagnosis.etcd_version)?,
     }

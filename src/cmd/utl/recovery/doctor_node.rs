@@ -104,7 +104,8 @@ impl NodeArgs {
             None if is_discovery || workload.is_some() => discover_log(&settings, now),
             None => Err("pass --log FILE".to_owned().into()),
         };
-        // A unit that has lost its environment file also differs from its log, so the log stays.
+        // Only warn about a mismatch, and keep the log. A unit that has lost its environment file
+        // also differs from its log.
         let mismatch = match (&log, &self.config) {
             (Ok(log), Some(_)) if deployment::is_of_another_etcd(&settings, log) => Some(format!(
                 "{}; check that they belong together",
@@ -171,7 +172,8 @@ impl NodeArgs {
         }
         match read_logs(&self.log, root, now) {
             Ok(report) => Ok(Some(Ok(report))),
-            // An etcd that never ran has an empty log, and the other checks may say why.
+            // Go on without the log. An etcd that never ran has an empty log, and the other checks
+            // may say why.
             Err(error @ server_log::Error::NoRecords(_)) => Ok(Some(Err(error.into()))),
             Err(error) => Err(Error::from(error).with_exit(Exit::CannotTell)),
         }

@@ -87,7 +87,8 @@ pub(super) fn run(args: &SalvageArgs, context: &mut UtlContext) -> Result<Exit, 
         bases.iter().find(|(base, _)| report.base_with_revision.as_deref() == Some(base.path()));
     let base_command = holder.map(|(_, base)| base_command(base, report.revision, out, context));
     let mut written = Written { base_command, ..Written::new(out, report, context) };
-    // A script or a plan has its own restore command.
+    // Print no restore steps with `--on-loss`, because the script or plan that passes it has its
+    // own.
     if args.on_loss.is_none() {
         let task = if to_revision.is_some() { Task::EarlierRevision } else { Task::Repair };
         written.add_restore(task, &input, context);

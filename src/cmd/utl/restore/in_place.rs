@@ -294,7 +294,8 @@ impl InPlace<'_> {
         let is_partial = member.name.is_some() || member.peer_urls.is_some();
         let mut name = member.name.clone();
         let mut urls = member.peer_urls.clone();
-        // An environment file can leave these to the unit, or to etcd's defaults.
+        // Fill in the name and the URLs from the stored data. An environment file can leave them to
+        // the unit, or to etcd's defaults.
         if member.is_configured || !is_partial {
             name = name.or(own.name.filter(|name| !name.is_empty()));
             urls =
@@ -319,7 +320,7 @@ impl InPlace<'_> {
     /// Returns the old cluster as a value of `--initial-cluster`.
     fn stored_voters(&self) -> String {
         let members = self.stored.as_ref().map(stored_members).unwrap_or_default();
-        // A restore would make a learner a voter.
+        // Leave out the learners, because a restore would make them voters.
         let voters = members.values().map(MemberIdentity::stored).filter(|it| !it.is_learner);
         Vec::from_iter(voters.map(|it| it.cluster_entries())).join(",")
     }
@@ -386,7 +387,8 @@ impl InPlace<'_> {
         let context = self.context;
         let stored_peers = self.stored.as_ref().filter(|it| stored_members(it).len() > 1);
         let stored_id = stored_peers.and_then(|stored| Some(stored.writer?.cluster_id));
-        // An earlier restore had this ID and never ran here. Other hosts may have run it.
+        // Warn if an earlier restore had this cluster ID and never ran here, because other hosts
+        // may have run it.
         if stored_id == Some(id) && old.and_then(|old| old.id) != Some(id) {
             context.note(format!(
                 "if any member has started since the earlier restore with this token, it can rejoin \

@@ -35,7 +35,7 @@ impl<'a> RestoreJob<'a> {
             input,
             wal_dir,
             has_other_hosts: has_peers && args.member.is_empty() && context.mode == Mode::Native,
-            drops_history: args.mark_compacted || has_peers && plans_bump(args, context),
+            drops_history: args.mark_compacted || (has_peers && plans_bump(args, context)),
         };
         let source = source::open(reading, args, context)?;
         let content = source.checked.content(&context.reader.opening)?;

@@ -81,7 +81,8 @@ impl TargetMember {
         let has_configured_path = settings.has_data_dir(&data_dir);
         let is_other_directory = !has_configured_path && settings.data_dir().is_ok();
         let wal_dir = match self.wal_dir {
-            // The configured member would be left with its old database and the new WAL.
+            // Refuse, because the configured member would be left with its old database and the new
+            // WAL.
             None if is_other_directory && settings.is_set(Flag::WalDir) => {
                 return Err(Error::usage(format!(
                     "the WAL directory in {} belongs to another --data-dir",
@@ -118,7 +119,7 @@ impl TargetMember {
     pub(super) fn hand_over_directories(&self) -> Result<(), DiskError> {
         let Some(owner) = self.owner() else { return Ok(()) };
         owner.take_directory(&self.data_dir)?;
-        // etcd's user could have made `member/wal` a link to anywhere.
+        // Do not hand over `member/wal`, because etcd's user could have made it a link to anywhere.
         match &self.wal_dir {
             Some(wal_dir) if !wal_dir.ends_with(layout::WAL) => owner.take_directory(wal_dir),
             _ => Ok(()),

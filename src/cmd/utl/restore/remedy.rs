@@ -1,4 +1,5 @@
-//! Words the refusal of a restore in place, with the command that every host can run instead.
+//! Builds the hints for a refused restore in place, with the command that every host can run
+//! instead.
 
 use super::{RestoreArgs, UtlContext, command_line};
 use crate::base::text::shell::quote;
@@ -16,17 +17,20 @@ pub(super) fn hints(
     context: &UtlContext,
 ) -> Vec<String> {
     let mut hints = Vec::new();
-    let is_identity = |harm: &RestoreHarm| matches!(harm, RestoreHarm::OtherMember { .. });
     if let Some(former) = &old.other_member {
         let flags = command_line::member_flags(request.cluster, former);
         hints.push(format!("if this is the host of {former}, restore with {flags}"));
     }
-    if !harms.iter().all(is_identity) {
-        hints.push(match (request.has_peers(), old.has_peers) {
-            (true, _) => for_every_host(request.cluster, remedy, args, context),
-            (false, true) => format!("restore with {}", command_line::flags(remedy)),
-            (false, false) => format!("restore with {}", bump_flags(remedy.bump)),
-        });
+    let has_other_harm = harms.iter().any(|harm| !matches!(harm, RestoreHarm::OtherMember { .. }));
+    if has_other_harm {
+        let hint = if request.has_peers() {
+            for_every_host(request.cluster, remedy, args, context)
+        } else if old.has_peers {
+            format!("restore with {}", command_line::flags(remedy))
+        } else {
+            format!("restore with {}", bump_flags(remedy.bump))
+        };
+        hints.push(hint);
     }
     hints
 }

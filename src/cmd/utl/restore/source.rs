@@ -95,7 +95,7 @@ pub(super) fn open(
     let Some(revision) = cut else {
         return Ok(Opened { checked, is_continuous, scratch: None });
     };
-    // The snapshot of an earlier revision has no alarms.
+    // Check for a CORRUPT alarm now, because the snapshot of an earlier revision has no alarms.
     if let CheckedSource::Opened(source) = &checked
         && source
             .with_database(&context.reader.opening, active_alarms)?
@@ -185,7 +185,8 @@ fn check(
     if path.exists() {
         inspect::expect_database(&path)?;
     }
-    if !path.is_dir() && !args.skip_hash_check && !args.force || !path.exists() {
+    let may_lack_hash = path.is_dir() || args.skip_hash_check || args.force;
+    if !may_lack_hash || !path.exists() {
         expect_hash(&OnDisk::default(), &path).map_err(|error| explain(&path, error, context))?;
     }
     let accept = match (args.force, args.skip_hash_check) {
@@ -193,7 +194,8 @@ fn check(
         (false, true) => AcceptedLosses::WrongHash,
         (false, false) => AcceptedLosses::Nothing,
     };
-    // A revision says by itself whether an uncommitted entry is wanted.
+    // With `--to-rev`, include uncommitted entries by default, because the revision already says
+    // which are wanted.
     let include_uncommitted = args.include_uncommitted.or(args.to_rev.map(|_| true));
     let mut checks = Checks { accept, include_uncommitted, ..Checks::new(InputUsage::Restore) };
     let ignored_member = if reading.has_other_hosts { member_around(&path) } else { None };

@@ -129,7 +129,7 @@ fn find_files(directory: &Path) -> io::Result<Vec<(Timestamp, PathBuf)>> {
 
 /// Returns `None` if the file turns out to be no snapshot.
 fn check_file(file: &Path, context: &UtlContext) -> Option<SnapshotCheck> {
-    // A snapshot whose start is destroyed must be listed as damaged.
+    // Accept an unknown format, so that a snapshot whose start is destroyed is listed as damaged.
     let options = InputOptions { accepts_unknown: true, ..context.reader.options.clone() };
     let opened = match input::open_for_checks(file, &options, WalChoice::Unused, context.mode) {
         Ok(opened) if opened.path().is_dir() => return None,
