@@ -282,7 +282,7 @@ impl BackupCatalog {
         let problem = problem.to_string();
         let mut best: Option<(&Chain, Header)> = None;
         for chain in self.chains[..=index].iter().rev() {
-            // An earlier chain of the same history can end later.
+            // Go on to an earlier chain only if it has the same history and ends later.
             let is_ahead = |found: &Header| {
                 chain.head.as_ref().is_some_and(|head| {
                     head.origin.history == found.origin.history

@@ -126,7 +126,8 @@ fn download_or_open(
 ) -> Result<FileOrBackup, Error> {
     let open = || BackupCatalog::open(location, None, environment);
     let backup = match download(path, directory, options, environment, progress) {
-        // Some services answer for a folder as if it were an empty object.
+        // Try an empty object as a backup first, because some services answer for a folder as if it
+        // were an empty object.
         Ok(Some(file)) if file.metadata().is_ok_and(|it| it.len() == 0) => match open() {
             Ok(backup) => {
                 std::fs::remove_file(&file).map_err(Error::io(file.display()))?;
@@ -137,7 +138,8 @@ fn download_or_open(
         },
         Ok(Some(file)) => return Ok(FileOrBackup::File(file)),
         Ok(None) => open()?,
-        // Keys that are limited to PATH/* may not ask whether the object PATH exists.
+        // After a denial, try the path as a backup. Credentials that are limited to PATH/* cannot
+        // ask whether the object PATH exists.
         Err(denial) if denial.io_kind() == Some(io::ErrorKind::PermissionDenied) => {
             open().map_err(|error| if error.is_permanent() { denial } else { error })?
         }
@@ -181,7 +183,7 @@ fn parse_target(text: &str) -> Result<RestorePoint, Error> {
 /// Returns whether `path` is the directory of a continuous backup.
 pub(crate) fn is_backup(path: &Path) -> bool {
     let Ok(entries) = path.read_dir() else { return false };
-    // A data directory keeps its meaning if someone stores a backup inside it.
+    // Treat a data directory as one, even if someone has stored a backup inside it.
     if path.join(layout::MEMBER).exists() {
         return false;
     }

@@ -31,7 +31,8 @@ impl BackupCatalog {
         }
         // It also gives up when it stops, or when another process extends the previous chain.
         let Some(began) = leftover.head.as_ref().map(|head| &head.state) else { return false };
-        // A state with a revision would describe this chain, and not the previous one.
+        // Conclude nothing from a state with a revision, because it describes this chain and not
+        // the previous one.
         if began.revision != 0 {
             return false;
         }
@@ -45,7 +46,7 @@ impl BackupCatalog {
         let mut all = Vec::new();
         for chain in &self.leftovers {
             let (size_bytes, encrypted) = match describe(chain) {
-                // The directory is empty, or has only files of the user.
+                // Skip a directory that is empty, or that has only files of the user.
                 Ok((0, _)) => continue,
                 Err(error) if error.is_permanent() => (0, None),
                 described => described?,

@@ -162,7 +162,7 @@ impl BackupListing {
         for incident in &mut self.incidents {
             incident.end.get_or_insert(BackupTime(head.origin.time).max(incident.start));
         }
-        // A release that stored no incidents still left their traces.
+        // Derive the incidents from the ends of the chains too, because some releases stored none.
         let times = self.chains.iter().flat_map(|chain| &chain.restorable);
         let previous = if !follows_pruned
             && let Some(revision) = self.last_revision()
@@ -173,7 +173,8 @@ impl BackupListing {
             None
         };
         let implied = Incident::at_start(&head.origin, previous.as_ref());
-        // A recorder can fill a gap from its buffer after another one has reported it.
+        // Remember where the gap starts now, to shorten its incident. A recorder can fill a gap
+        // from its buffer after another one has reported it.
         if let Some(previous) = previous
             && head.state.has_gap_before(&head.origin.name)
         {

@@ -38,11 +38,11 @@ pub(super) fn displacement(
         Ok((note, _)) => note,
         Err(problem) => return Ok(Some(problem)),
     };
-    let is_settled = incidents.iter().any(|incident| {
+    let has_later_history_change = incidents.iter().any(|incident| {
         incident.kind == kind::HISTORY_CHANGED
             && format::chain_number(&incident.chain) > format::chain_number(&note.origin.name)
     });
-    if is_settled {
+    if has_later_history_change {
         return Ok(None);
     }
     Ok(Some(format!(

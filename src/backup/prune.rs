@@ -57,7 +57,7 @@ impl BackupCatalog {
             result => result.map(|()| true),
         };
         for chain in plan.abandoned {
-            // The plan can be minutes old.
+            // Remove the chain only if its head is unchanged, because the plan can be minutes old.
             let current = Chain::load(chain.store.clone(), chain.name.clone(), chain.number)?;
             if current.head == chain.head {
                 remove(chain)?;
@@ -77,7 +77,8 @@ impl BackupCatalog {
             if !is_absent(chain) && !remove(chain)? {
                 kept.push(chain);
             }
-            // The removal has made room.
+            // If the storage was too full to record the hole, try again now that the removal has
+            // made room.
             if leaves_hole && !is_hole_recorded {
                 is_hole_recorded = unless_full(record_hole(plan.kept[0], self.newest_number()))?;
             }
@@ -135,14 +136,14 @@ fn unless_full<T>(written: Result<T, Error>) -> Result<bool, Error> {
 pub(super) fn own_files(chain: &Chain) -> Result<BTreeMap<String, u64>, Error> {
     let mut files = BTreeMap::new();
     for (name, size) in chain.store.list(&chain.name)? {
-        let is_own = match (changes_number(&name), &chain.head) {
+        let is_chain_file = match (changes_number(&name), &chain.head) {
             (Some(sequence), Some(head)) if sequence <= head.sequence => true,
             (Some(sequence), _) => finding(chain.file(sequence))?.is_ok(),
             (None, head) => {
                 is_snapshot(&name) || (name == HEAD && head.is_some()) || is_partial(&name)
             }
         };
-        if is_own {
+        if is_chain_file {
             files.insert(name, size);
         }
     }
@@ -165,7 +166,8 @@ fn remove(chain: &Chain, mut files: BTreeMap<String, u64>) -> Result<(), Error> 
     let Some(head) = &chain.head else { return store.remove(name, &names) };
     store.remove(name, &[PROBE.to_owned()])?;
     let head_name = format!("{name}/{HEAD}");
-    // An encrypted head cannot be written again without the key.
+    // Keep the bytes of the head, to restore it if the removal is refused. An encrypted head cannot
+    // be written again without the key.
     let original = if chain.is_encrypted() {
         store.read(&head_name)?.unwrap_or_default()
     } else {
@@ -174,7 +176,8 @@ fn remove(chain: &Chain, mut files: BTreeMap<String, u64>) -> Result<(), Error> 
     let marker = Header { sequence: head.sequence, ..Header::naming(kind::PRUNED, name) };
     unless_full(store.write(&head_name, &mut &marker.to_file(&[])[..]))?;
     if let Err(error) = store.remove(name, &names) {
-        // The probe does not reveal a rule that protects only some files.
+        // Restore the head if no file could be removed. The probe does not reveal a rule that
+        // protects only some files.
         if error.is_permanent() {
             let left = store.list(name)?;
             if names.iter().all(|name| left.contains_key(name)) {

@@ -128,7 +128,7 @@ impl BackupCatalog {
         let nearest = match begun().next() {
             Some((index, _)) => {
                 let end = self.end_of(index)?.state.revision;
-                // An earlier chain can end later.
+                // Take the highest end of all chains, because an earlier chain can end later.
                 let intact = begun().filter_map(|(index, _)| self.chains[index].end().ok());
                 let last = intact.map(|head| head.state.revision).fold(end, i64::max);
                 format!("the last restorable revision before it is {last}")
@@ -174,7 +174,8 @@ impl BackupCatalog {
             }
         }
         let mut selection = self.time_in(index, time)?;
-        // The previous chain kept recording while this chain's snapshot was stored.
+        // Prefer the previous chain if it is more precise. It kept recording while this chain's
+        // snapshot was stored.
         if selection.imprecision.is_some()
             && let Some((older, other)) = begun().nth(1)
             && other.origin.history == head.origin.history

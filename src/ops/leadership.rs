@@ -116,7 +116,8 @@ async fn successor(
     }
     let survey = MemberSurvey::new(topology, metrics_urls);
     let mut voters: Vec<_> = survey.members().iter().filter(is_other).collect();
-    // etcd takes the leader's data as the reference, and sends it to members that fall behind.
+    // During a CORRUPT alarm, exclude the suspect voters. etcd takes the leader's data as the
+    // reference, and sends it to members that fall behind.
     if !alarmed(survey.topology.statuses(), "CORRUPT").is_empty() {
         let suspects = find_suspects(client, &survey, &survey.liveness(client, client).await).await;
         voters.retain(|member| !suspects.contains(&member.id));

@@ -113,7 +113,7 @@ impl<'a> Mirror<'a> {
             self.copy_existing(&syncer, destination).await?;
         }
         self.resume_revision.store(syncer.revision() + 1, Ordering::Relaxed);
-        // Without progress notifications, a compaction would overtake an idle prefix.
+        // Ask for progress notifications. Without them, a compaction would overtake an idle prefix.
         let mut watcher = syncer.updates_with_progress().await?;
         while let Some(response) = self.next(&mut watcher, destination).await? {
             for events in batches(&response.events, self.max_txn_ops.get()) {
@@ -144,7 +144,7 @@ impl<'a> Mirror<'a> {
             }
             watcher.request_checkpoint();
             if self.last_verified.get().elapsed() >= VERIFY_INTERVAL {
-                // The next write deals with any other error.
+                // Fail only for a changed history. The next write deals with any other error.
                 let result = timeout(VERIFY_INTERVAL, destination.verify()).await;
                 if let Ok(Err(error @ Error::HistoryChanged { .. })) = result {
                     return Err(MirrorError::Txn(error));

@@ -120,7 +120,8 @@ impl SnapshotSources {
                 None => revisions.push((view.member_id, view.revision)),
             }
         }
-        // A member that never responded would block the command, and its cluster is unknown.
+        // Drop the members that never responded. They would block the command, and their cluster is
+        // unknown.
         candidates.retain(|it| {
             !matches!(it.standing, EndpointStanding::Silent | EndpointStanding::Unreachable(_))
         });
@@ -182,7 +183,7 @@ impl SnapshotSources {
         let given = self.client.endpoints();
         let mut all = given.clone();
         let others = census.voters.iter().filter(|(url, status)| {
-            // Another cluster with the same IDs can listen at a loopback address.
+            // Skip loopback addresses, because another cluster with the same IDs can listen there.
             !Endpoint::parse(url, false).is_local()
                 && !self.member_ids.contains(&header(status).member_id)
                 && !given.iter().any(|it| same_address(it, url))
@@ -322,7 +323,8 @@ impl SnapshotSources {
             let sign = "a CORRUPT alarm is active, and names no member".to_owned();
             return Assessment { is_behind, is_suspect: outdated.is_some(), ..corrupt(sign) };
         }
-        // etcd's periodic check compares each follower with the leader, and blames the follower.
+        // Doubt the leader too if an alarm names a follower. etcd's periodic check compares each
+        // follower with the leader, and blames the follower.
         if has_alarm && status.leader == id {
             let sign = format!(
                 "a CORRUPT alarm names a follower, which also happens if the leader {endpoint} has \
@@ -337,7 +339,8 @@ impl SnapshotSources {
     /// Samples the members behind a load balancer or a proxy. `text` says which of these it is.
     async fn assess_balancer(&self, endpoint: &str, text: String) -> SourceFlaw {
         let port = self.client.at(endpoint).within(PROBE_TIMEOUT);
-        // The client would repeat a read that a member without a leader rejects.
+        // Do not require a leader. The client would repeat a read that a member without a leader
+        // rejects.
         let patient = port.require_leader(false);
         let reads = join_all((0..BALANCER_READS).map(|_| patient.range(revision_read())));
         match join(port.status(), reads).await {
@@ -395,7 +398,8 @@ fn why_no_revision(Candidate { standing, view, .. }: &Candidate) -> Option<Strin
     if matches!(standing, EndpointStanding::Silent) {
         return Some("it did not respond in time".to_owned());
     }
-    // It may be left over from before a restore.
+    // Ignore the revision of a member without a leader, because that member may be left over from
+    // before a restore.
     if view.leader == Some(0) {
         return Some("it has no leader".to_owned());
     }

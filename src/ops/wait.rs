@@ -95,7 +95,7 @@ async fn poll_for_deletion(client: &Client, key: &[u8]) -> RangeResponse {
     }
     loop {
         tokio::time::sleep(POLL_INTERVAL).await;
-        // The watch reports the errors that last.
+        // Ignore a failed read, because the watch reports any error that lasts.
         let read = RangeRequest { keys_only: true, ..RangeRequest::new(key) };
         if let Ok(state) = client.range(read).await
             && state.kvs.is_empty()

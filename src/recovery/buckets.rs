@@ -60,7 +60,7 @@ impl Buckets {
     pub(crate) fn meta(&self) -> Meta {
         let mut meta = Meta::default();
         for (key, value) in self.get(Bucket::Meta) {
-            // Only valid rows are stored.
+            // Ignore the result, because only valid rows are stored.
             let _ = meta.take(key, value);
         }
         meta
@@ -176,7 +176,8 @@ pub(super) fn is_valid(bucket: Bucket, key: &[u8], value: &[u8]) -> bool {
         return false;
     }
     match schema::decode(bucket.name().as_bytes(), key, value) {
-        // A key that etcd does not use is most likely a corrupt known key, such as `authEnabled`.
+        // Reject a key that etcd does not use. It is most likely a corrupt known key, such as
+        // `authEnabled`.
         Err(_) | Ok(Row::Unknown) => false,
         // Users and roles have similar encodings. These checks also tell their pages apart.
         Ok(Row::User(user)) => {

@@ -91,13 +91,15 @@ impl WalIndex {
     pub(super) fn read(directory: &DataDir, no_mmap: bool, is_live: bool) -> Result<Self, Error> {
         // A server writes a `.snap` file after its entry, so list the files first.
         let snap_files = snap::list(&directory.snap()).unwrap_or_default();
-        // A server truncates the segment that it closes, which would break a mapping.
+        // Do not map a live WAL. A server truncates the segment that it closes, which would break a
+        // mapping.
         let access = if no_mmap || is_live { Access::Positioned } else { Access::Mapped };
         let mut wal = open(directory, access)?;
         let mut summary = Summary::scan(&wal, None);
         if is_live {
             for pause in REREAD_PAUSES {
-                // A record that the server was writing is whole by now. Real damage stays.
+                // Wait and scan again. A record that the server was writing is whole by then, and
+                // real damage stays.
                 let Some(until) = summary.first_break else { break };
                 std::thread::sleep(pause);
                 wal = open(directory, access)?;
@@ -158,10 +160,11 @@ impl WalIndex {
     ) -> Option<String> {
         let summary = &self.summary;
         let last = self.last_index().max(self.snapshot_index());
-        // A crash can leave a `.snap` file ahead of the WAL, so it only stands in for the database.
+        // Use the index of the newest `.snap` file only if the database is damaged, because a crash
+        // can leave that file ahead of the WAL.
         let snap = if database_is_damaged { summary.newest_snap_file } else { 0 };
         let known = summary.commit.max(applied.unwrap_or(0)).max(snap);
-        // Other damage makes it likely that no crash caused a torn tail.
+        // Distrust a torn tail if there is other damage, because a crash is then an unlikely cause.
         let suspicious = summary.tail == Tail::Torn && (summary.damaged || database_is_damaged);
         let reason = if last == 0 {
             "the WAL is missing or has no valid entry".to_owned()
@@ -243,7 +246,8 @@ impl WalIndex {
             let positions = &run.positions[(from - run.first) as usize..=(to - run.first) as usize];
             let mut cursor = Cursor::unchecked(&self.wal, positions[0]);
             for &at in positions {
-                // Reading on is cheaper than seeking, but fails if damage lies in between.
+                // Read on from the cursor, which is cheaper than seeking. That fails if damage lies
+                // in between, so seek then.
                 if !read_on(&mut cursor, at, &mut visit)? {
                     cursor = Cursor::unchecked(&self.wal, at);
                     if !read_on(&mut cursor, at, &mut visit)? {
@@ -331,7 +335,8 @@ impl Summary {
                 summary.first_break = summary.first_break.or(place(stop.at));
             }
             match event {
-                // The preceding break accounts for a record whose checksum was not confirmed.
+                // Skip a record whose checksum was not confirmed. The preceding break accounts for
+                // it.
                 Ok(located) if !located.checked => {}
                 Ok(located) => {
                     end = Some((located.at.segment, located.at.offset + located.length));
@@ -383,7 +388,8 @@ impl Summary {
             RecordKind::Metadata => {
                 let found = Metadata::decode(data).ok()?;
                 if *self.metadata.get_or_insert(found) != found {
-                    // Real metadata comes directly after the crc record, within 24 bytes.
+                    // Skip the whole segment as another WAL's only if this is its real metadata
+                    // record. That comes directly after the crc record, within 24 bytes.
                     self.foreign_segment =
                         if located.at.offset <= 24 { Some(located.at.segment) } else { None };
                     return None;
@@ -419,7 +425,7 @@ impl Summary {
         let after_damage = std::mem::take(&mut self.tail) != Tail::Clean;
         self.damaged |= after_damage;
         if (after_damage || entry.index > self.last_index() + 1) && entry.term != self.term {
-            // The missing records may have replaced the uncommitted entries before them.
+            // Drop the uncommitted entries, because the missing records may have replaced them.
             self.truncate(self.commit);
         }
         // A new leader's first entry is empty, so only a forced start overwrites with this kind.

@@ -106,7 +106,8 @@ impl<'a> LoggedRequests<'a> {
             let mut add =
                 |key: &[u8]| found.push(LoggedRequest { key: key.to_vec().into(), index });
             RequestOperation::of(&request).each_write(&mut |op| match op {
-                // The replay records no put that keeps an unknown value.
+                // In a strict replay, add only a put with `ignore_value`, because the replay
+                // records no put that keeps an unknown value.
                 RequestOperation::Put(put)
                     if (!is_strict || put.ignore_value) && selector.contains(&put.key) =>
                 {
@@ -187,12 +188,13 @@ fn overlaps_prefix(selector: &KeySelector, range: KeyRange<'_>) -> bool {
         let first = scope.start().max(range.start);
         scope.contains(first) && range.holds(first)
     };
-    let is_named = |scope: &KeyScope| matches!(scope, KeyScope::Key(key) if selector.names(key));
+    let is_exact_key =
+        |scope: &KeyScope| matches!(scope, KeyScope::Key(key) if selector.names(key));
     // Only a range within one resource can be compared with the namespaces and resources.
     let object = selector.root().parse(range.start).filter(|object| {
         selector.objects().is_set()
             && prefix_end(object.collection).is_some_and(|end| !range.holds(&end))
     });
-    selector.scopes().iter().any(|scope| !is_named(scope) && overlaps(scope))
+    selector.scopes().iter().any(|scope| !is_exact_key(scope) && overlaps(scope))
         && object.is_none_or(|it| selector.objects().scopes_of_resource(&it).iter().any(overlaps))
 }

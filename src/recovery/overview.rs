@@ -168,7 +168,8 @@ impl InputOverview {
         let file = database.file().display();
         match inspect::status_with_usage(database) {
             Ok((status, in_use)) => {
-                // No client can see the key without a name that `--bump-revision` adds.
+                // Do not count the key without a name that `--bump-revision` adds, because no
+                // client can see it.
                 overview.content.keys =
                     Some(status.total_key.saturating_sub(status.unnamed.into()));
                 overview.size_in_use_bytes = Some(in_use);
@@ -232,9 +233,11 @@ impl InputOverview {
             let own = stored_members(&report).remove(&writer.node_id);
             self.member_name = own.and_then(|own| own.name).filter(|name| !name.is_empty());
         }
-        // A member that has not heard from a leader yet has no entry to lose.
-        let is_new = first_index.is_none() && self.consistent_index == Some(0);
-        let mut problem = if is_new { None } else { log.end_problem(self.consistent_index, false) };
+        // Report no lost end for a member that has not heard from a leader yet. It has no entry to
+        // lose.
+        let is_new_member = first_index.is_none() && self.consistent_index == Some(0);
+        let mut problem =
+            if is_new_member { None } else { log.end_problem(self.consistent_index, false) };
         if problem.is_none() && log.summary.damaged {
             problem = Some("some records are damaged or missing".to_owned());
         }
@@ -259,10 +262,10 @@ impl InputOverview {
         let (roster, committed) = log.replay_membership(buckets);
         let learners = roster.learners() as u64;
         // Only the database shows whether a change was applied before the WAL recorded its commit.
-        let is_known = self.consistent_index.is_some()
+        let are_changes_known = self.consistent_index.is_some()
             || log.summary.changes.iter().all(|change| change.index <= committed);
-        self.members =
-            Some(roster.voters().count() as u64 + learners).filter(|count| is_known && *count > 0);
+        self.members = Some(roster.voters().count() as u64 + learners)
+            .filter(|count| are_changes_known && *count > 0);
         self.learners = self.members.map(|_| learners);
         log.each_entry(self.consistent_index.unwrap_or(0).saturating_add(1)..=committed, |entry| {
             if let Some(version) =
@@ -277,7 +280,7 @@ impl InputOverview {
     fn add_snap_files(&mut self, input: RecoveryInput<'_>) -> Result<(), Error> {
         let SnapListing { directory, mut files, .. } =
             SnapListing::read(input.path, input.wal_dir, input.opening)?;
-        // A running member can purge a file after it was listed.
+        // Drop the files that a running member has purged since the listing.
         files.retain(|file| !self.live || directory.join(&file.name).exists());
         self.problems.extend(files.iter_mut().filter_map(|file| {
             let error = file.error.take()?;

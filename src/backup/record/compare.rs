@@ -163,7 +163,8 @@ impl<'a> Comparison<'a> {
             Data::Confirmed => true,
             Data::Unhashed => match self.compare_sample(member).await {
                 Ok(verdict) => verdict.is_none_or(|verdict| verdict == Match::Same),
-                // The member has failed again, and the spool may be the only copy of its changes.
+                // Accept the changes without a comparison. The member has failed again, and the
+                // spool may be the only copy of its changes.
                 Err(error) if FailedPart::of(&error) == FailedPart::Cluster => true,
                 Err(error) => return Err(error),
             },
@@ -208,7 +209,8 @@ impl<'a> Comparison<'a> {
         let replay = self.recorder.blocking(move |store| {
             let progress = |done, total| status.progress(done, total);
             let replayed = with_replay(&chain, &temporary, &progress, |tx, _| read(tx));
-            // A failure of the whole location says nothing about this chain.
+            // Check that the location still answers, because a failure of the whole location says
+            // nothing about this chain.
             if replayed.is_err() {
                 store.list("")?;
             }

@@ -70,7 +70,8 @@ impl BackupRecorder {
     ) -> Result<Header, Error> {
         let name = new_chain_name(plan.number);
         self.status.note(&format!("saving a snapshot for {name} (reason: {})", plan.reason));
-        // A change between this call and the snapshot only causes another snapshot.
+        // Read the auth fingerprint first. A change between this call and the snapshot only causes
+        // another snapshot.
         let auth = member.auth_fingerprint().await?;
         let status = member.status().await?;
         let before = member.revision().await?;
@@ -93,7 +94,7 @@ impl BackupRecorder {
         let mut upload = async || {
             self.check_writable().await?;
             self.write_head(marker.clone()).await?;
-            // Each attempt can send the whole snapshot.
+            // Wait longer before each retry, because each attempt can send the whole snapshot.
             if !delay.is_zero() {
                 sleep(delay).await;
             }
@@ -105,7 +106,8 @@ impl BackupRecorder {
             self.blocking(move |store| keyring.write_snapshot(&**store, &name, source)).await
         };
         let (snapshot_bytes, encryption) = match plan.predecessor {
-            // Giving up would discard the spooled changes, which no chain has.
+            // Retry the upload, because giving up would discard the spooled changes, which no chain
+            // has.
             Predecessor::Ended(_) => self.retry(upload).await?,
             Predecessor::Own(_) | Predecessor::Shared(_) => upload().await?,
         };
@@ -124,7 +126,8 @@ impl BackupRecorder {
         header.state.index_lead = Some(status.index_lead(before));
         let sealed = Arc::new(Sealed::new(&header, &[], &self.keyring)?);
         self.retry(async || {
-            // If this chain has lost to a rival, `prune` may have removed the head.
+            // Write the head again. If this chain has lost to a rival, `prune` may have removed the
+            // head.
             self.write_head(marker.clone()).await?;
             self.create_file(sealed.clone()).await
         })

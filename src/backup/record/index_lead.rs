@@ -24,7 +24,7 @@ pub(super) async fn was_restored(
 ) -> Result<bool, Error> {
     let revision = member.revision().await?;
     let index = member.status().await?.committed_index;
-    // Without a recorded lead, the index was at least 0.
+    // Without a recorded lead, assume the lowest possible one, which is that of index 0.
     let recorded = state.index_lead.unwrap_or(state.revision.saturating_neg());
     Ok(index > 0 && index.cast_signed().saturating_sub(revision) < recorded)
 }

@@ -150,7 +150,7 @@ impl<C: Cluster> Machine<C> {
         let is_fatal = recorder.is_fatal(&error) || matches!(error, Error::Buffer { .. });
         if !recorder.is_stopping() {
             recorder.discard_unfinished().await;
-            // If the process ends, the next one needs the room.
+            // Free space even if the process ends now, because the next one needs it.
             recorder.make_room(&error).await;
         }
         if is_last || is_fatal || recorder.is_stopping() {
@@ -175,7 +175,8 @@ impl<C: Cluster> Machine<C> {
         }
         recorder.report_retry(FailedPart::of(&error), &error, &mut self.failures);
         let mut delay = retry_delay(self.failures);
-        // The next attempt may transfer or hash a whole database again.
+        // Wait longer after slow work, because the next attempt may transfer or hash a whole
+        // database again.
         if !once && !was_recording && matches!(error, Error::Io { .. } | Error::Member(_)) {
             delay += (work * self.failures.min(10) / 2).min(12 * MAX_RETRY_DELAY);
         }

@@ -110,7 +110,8 @@ impl Part {
         let mut head = head.clone();
         add_marks(&mut head, &source.marks);
         let hashed = head.state.hash.map_or(head.origin.revision - 1, |hash| hash.revision);
-        // The part's `rows_crc` is of no use to a chain that ends later.
+        // Use the part's hash only if the chain does not end after the part, because its `rows_crc`
+        // would not fit.
         let hash =
             source.state.hash.filter(|it| it.revision > hashed && self.last_revision() >= stored);
         let has_leases =
@@ -143,7 +144,8 @@ pub(super) fn add_marks(head: &mut Header, marks: &[Mark]) {
         if mark.time >= origin.time {
             add_mark(state, &mut head.marks, mark);
         } else if mark.revision > origin.revision {
-            // The mark moves to the snapshot's time, when the cluster may have been further.
+            // Move the mark to the snapshot's time as unconfirmed, because the cluster may have
+            // been further by then.
             add_mark(state, &mut head.marks, Mark { confirmed: false, ..mark });
         }
     }
@@ -166,7 +168,8 @@ fn add_mark(state: &mut State, marks: &mut Vec<Mark>, mut mark: Mark) {
             let oldest = state.catch_ups.remove(0);
             state.catch_ups[0].from = oldest.from;
         }
-        // The first and the last mark of an idle period say everything about it.
+        // Keep only the first and the last mark of an idle period, because they say everything
+        // about it.
         if matches!(marks[..], [.., first, _] if first.confirmed && first.revision == mark.revision)
         {
             marks.pop();

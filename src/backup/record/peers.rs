@@ -35,7 +35,8 @@ pub(super) async fn is_outvoted<C: Cluster>(cluster: &C, vote: &Vote, member: &C
     if vote.endpoints.contains(&(member.endpoint().to_owned(), Standing::Outvoted)) {
         return winners.len() >= needed;
     }
-    // Within one cluster, linearizable reads never go back, whichever members serve them.
+    // An endpoint belongs to a separate cluster if its revision is not between two reads from
+    // `member`. Within one cluster, linearizable reads never go back, whichever members serve them.
     let is_separate = async |endpoint| {
         let other = cluster.connect(endpoint).await?;
         let before = member.revision().await?;
@@ -95,7 +96,7 @@ async fn hash_peers<M: MemberConnection>(peers: &[M], own: Hash) -> Option<Vec<(
                 let hash = hash.filter(|hash| hash.compact_revision == own.compact_revision)?;
                 hashes.push((peer.endpoint(), hash.value));
             }
-            // That peer may still be hashing.
+            // Stop asking, because that peer may still be hashing.
             Err(Error::Cluster(error)) if matches!(*error, client::Error::Deadline { .. }) => break,
             Err(_) => {}
         }

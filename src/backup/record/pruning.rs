@@ -44,7 +44,8 @@ impl BackupRecorder {
     /// Removes what is left of this process's last failed snapshot, so that the next one has room.
     pub(super) async fn discard_unfinished(&self) {
         let Some(name) = self.unfinished.borrow().clone() else { return };
-        // A recorder does not need the permission to delete. `list` shows what stays.
+        // Ignore a failure. A recorder does not need the permission to delete. `list` shows what
+        // stays.
         if self.blocking(move |store| remove_unfinished(store, name)).await.is_ok() {
             self.unfinished.take();
         }
@@ -55,7 +56,7 @@ impl BackupRecorder {
             return;
         }
         if self.pruning.is_running.replace(true) {
-            // The running prune may not know of the newest chain.
+            // Schedule another prune, because the running prune may not know of the newest chain.
             self.pruning.due.set(Some(Instant::now()));
             return;
         }

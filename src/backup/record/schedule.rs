@@ -85,7 +85,7 @@ impl Schedule {
         now: BackupTime,
     ) -> Option<&'static str> {
         let due = head.state.due.as_ref().map(|due| &*due.reason);
-        let is_old = head.state.row_bytes >= settings.full_size
+        let is_chain_old_or_large = head.state.row_bytes >= settings.full_size
             || now.since(BackupTime(head.origin.time)) >= settings.full_interval;
         if self.is_clock_stepped {
             Some(reason::CLOCK_STEPPED)
@@ -93,7 +93,7 @@ impl Schedule {
             Some(reason::REQUESTED)
         } else {
             let is_due = due.is_some_and(|due| due != reason::AUTH_CHANGED);
-            (self.is_forced || is_old || is_due).then_some(reason::SCHEDULED)
+            (self.is_forced || is_chain_old_or_large || is_due).then_some(reason::SCHEDULED)
         }
     }
 

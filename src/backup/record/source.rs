@@ -32,7 +32,8 @@ pub(super) trait Cluster: Clone + 'static {
         crc32c::crc32c(endpoints.join(",").as_bytes())
     }
 
-    /// Lets the endpoints vote on the cluster.
+    /// Asks every endpoint which cluster it belongs to, and ranks them. The cluster that most of
+    /// them report wins.
     async fn vote(&self) -> Vote;
 
     /// Connects to an endpoint that serves linearizable reads.
@@ -69,11 +70,12 @@ pub(super) struct MemberStatus {
     /// 0 if the server does not report it.
     pub(super) applied_index: u64,
     pub(super) committed_index: u64,
-    /// A hash would delay no write for long.
+    /// Whether a hash would block the member's writes only briefly.
     pub(super) is_hash_harmless: bool,
 }
 
-/// One connection to one member. Every method fails once another process may have answered.
+/// One connection to one member. Every method fails after a reconnect, because another etcd process
+/// may then be listening at the address.
 pub(super) trait MemberConnection: Clone + 'static {
     fn endpoint(&self) -> &str;
 
@@ -93,7 +95,8 @@ pub(super) trait MemberConnection: Clone + 'static {
     /// Reads one key. Fails with [`Error::Compacted`] if the revision is compacted.
     async fn get(&self, key: Bytes, revision: i64) -> Result<Option<KeyValue>, Error>;
 
-    /// Returns `None` if the revision is compacted. The member applies no write meanwhile.
+    /// Hashes the keys at `revision`, or returns `None` if it is compacted. This blocks the
+    /// member's writes.
     async fn hash(&self, revision: i64) -> Result<Option<Hash>, Error>;
 
     /// Returns `None` if the revision is compacted.
@@ -109,7 +112,7 @@ pub(super) trait MemberConnection: Clone + 'static {
     /// Returns a value that changes with the auth settings.
     async fn auth_fingerprint(&self) -> Result<Vec<u8>, Error>;
 
-    /// Returns whether there are users whose password changes the fingerprint would miss.
+    /// Returns whether a user's password can change without a change of the auth fingerprint.
     async fn hides_password_changes(&self) -> Result<bool, Error>;
 
     /// Returns the cluster's revision and the IDs of its leases.

@@ -63,7 +63,8 @@ impl BackupRecorder {
         loop {
             let asked = Instant::now();
             let tip = self.retry(async || self.read_mounted_tip().await).await?;
-            // The writer is silent during an outage too, and has changes to store after it.
+            // Do not count the time of this read as silence. The writer is silent during an outage
+            // too, and has changes to store after it.
             changed += asked.elapsed();
             let Some(Tip { furthest: Some(chain), end: Some(end), .. }) = tip else {
                 return Ok(None);

@@ -243,7 +243,8 @@ impl Status {
             None => (facts.role, facts.endpoint.clone()),
             Some(Ok(endpoint)) => (facts.role, Some(endpoint.clone())),
             Some(Err(cause)) => {
-                // A quick reconnect does not make the recorder unhealthy.
+                // Add this only to other problems, so that a quick reconnect does not make the
+                // recorder unhealthy.
                 if !problems.is_empty() {
                     problems.push(format!("no changes are being received: {cause}"));
                 }
@@ -252,7 +253,8 @@ impl Status {
         };
         let incidents = stored.iter().flat_map(|stored| &stored.incidents);
         let recent = incidents.filter(|incident| match &*incident.kind {
-            // The snapshot that ended such an incident has repaired it.
+            // Report an overdue snapshot only while it lasts, because the snapshot that ends the
+            // incident repairs it.
             kind::SNAPSHOT_OVERDUE => incident.end.is_none(),
             _ => incident.is_since(now.minus(settings.incident_period)),
         });

@@ -82,7 +82,7 @@ impl<C: Cluster> Survey<'_, C> {
         if recorder.report().stored.is_some_and(|it| it.revision != end.state.revision) {
             cov_mark::hit!(stored_revision_moves_during_the_survey);
         }
-        // The other writer may have moved the end during the wait.
+        // Report the end again, because the other writer may have moved the end during the wait.
         recorder.status.found(&end);
         let mut comparison = Comparison::new(recorder, &furthest, furthest.head()?);
         let (member, mut verdict) = self.choose(vote, &mut comparison).await?;
@@ -188,7 +188,8 @@ impl<C: Cluster> Survey<'_, C> {
                 Err(error) if *standing == Standing::Current && rejects_user(&error) => {
                     return Err(error);
                 }
-                // Only the winning cluster's own rejection of the user is final.
+                // Ignore a rejection of the user by any other endpoint. Only that of a current
+                // member is final.
                 Err(error) if rejects_user(&error) => {}
                 Err(error) => failure = failure.or(Some(error)),
             }
@@ -227,7 +228,8 @@ impl<C: Cluster> Survey<'_, C> {
             cov_mark::hit!(other_writer_stays_behind_the_compactions);
         }
         if verdict == Match::Different || overtaken.get() >= MAX_OVERTAKEN_SURVEYS {
-            // A writer whose cluster was replaced stores its last changes, and then falls silent.
+            // Repeat the survey if the writer has gone. A writer whose cluster was replaced stores
+            // its last changes, and then falls silent.
             if !recorder.has_live_writer(&end, Patience::Full).await? {
                 return Ok(Decision::Repeat);
             }
@@ -236,7 +238,8 @@ impl<C: Cluster> Survey<'_, C> {
             }
             return Err(shared_location(&end));
         }
-        // A live writer of this cluster soon stores a revision that can be compared.
+        // Fail, so that the survey is repeated. A live writer of this cluster soon stores a
+        // revision that can be compared.
         if verdict != Match::Same {
             return Err(member.error("cannot confirm that the other recorder follows this cluster"));
         }
@@ -255,7 +258,8 @@ impl<C: Cluster> Survey<'_, C> {
         } else if once || end.origin.encryption.is_none() {
             reason::ENCRYPTION_CHANGED
         } else {
-            // Two services with different recipients would take the location from each other.
+            // Only warn. If this recorder took over, two services with different recipients would
+            // keep taking the location from each other.
             let warning = "the active recorder has other recipients; those of this recorder apply \
                            after it stops";
             recorder.status.note(&Diagnostic::warning(warning).to_line());
@@ -308,7 +312,8 @@ impl<C: Cluster> Survey<'_, C> {
             format!("cannot confirm that {endpoint} continues {chain}")
         };
         if settings.on_history_change == OnHistoryChange::Stop {
-            // A lack of space is no change of history, so a later start may succeed.
+            // Report a lack of space as such, and not as a change of history, because a later start
+            // may succeed.
             if verdict == Match::Unverified && obstacle.is_some_and(Error::is_out_of_space) {
                 return Err(Error::buffer(&settings.temporary)(StorageFull.into()));
             }

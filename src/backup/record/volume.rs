@@ -36,11 +36,11 @@ impl BackupRecorder {
     pub(super) async fn read_mounted_tip(&self) -> Result<Option<Tip>, Error> {
         let tip = self.read_tip().await?;
         let Some(own) = self.status.head() else { return Ok(tip) };
-        let is_own = |chain: &Chain| {
+        let is_own_chain = |chain: &Chain| {
             chain.name == own.origin.name
                 && chain.head.as_ref().is_none_or(|head| head.sequence >= own.sequence)
         };
-        if tip.as_ref().is_some_and(|tip| is_own(&tip.newest)) {
+        if tip.as_ref().is_some_and(|tip| is_own_chain(&tip.newest)) {
             self.volume.lost_at.take();
             return Ok(tip);
         }
@@ -81,7 +81,8 @@ fn has_chain(store: &dyn BackupStore, head: &Header) -> Result<bool, Error> {
 /// Returns whether the chain of `head` ends earlier in the location, as it does in an old copy.
 pub(super) fn ends_before(store: &dyn BackupStore, head: &Header) -> Result<bool, Error> {
     let name = &head.origin.name;
-    // A writer stores a file before its head, so the head alone can lag.
+    // Also look for the last change file. A writer stores a file before its head, so the head alone
+    // can lag.
     Ok(read_head(store, name)?.is_some_and(|stored| stored.sequence < head.sequence)
         && store.open(&changes_name(name, head.sequence))?.is_none())
 }
@@ -98,7 +99,8 @@ fn is_mounted(store: &Arc<dyn BackupStore>, heads: &[Option<Header>]) -> Result<
 
 /// Returns whether another writer has continued the backup after `head`, and pruned its chain.
 fn has_successor(store: &Arc<dyn BackupStore>, head: &Header) -> Result<bool, Error> {
-    // An old copy still has the chain, and another writer can continue that copy too.
+    // Rule out an old copy of the backup. It still has the chain, and another writer can continue
+    // it too.
     if ends_before(&**store, head)? {
         return Ok(false);
     }

@@ -71,7 +71,8 @@ impl BackupRecorder {
     /// Extends the newest chain, and waits out a storage outage.
     pub(super) async fn append(&self, sealed: &Arc<Sealed>) -> Result<(), Error> {
         self.retry(async || {
-            // Without a file to create, nothing else would reveal another writer of the chain.
+            // Check for another writer of the chain. If there is no file to create, nothing else
+            // would reveal one.
             self.check_newest(&sealed.head, sealed.file.is_none()).await?;
             self.create_file(sealed.clone()).await?;
             self.write_head(sealed.head.clone()).await
@@ -87,7 +88,7 @@ impl BackupRecorder {
         let chain = sealed.head.origin.name.clone();
         let content = self.keyring.encode(&sealed.head, &[])?;
         self.request(move |store| {
-            // A new head would make a pruned chain look like a damaged one.
+            // Do not write to a pruned chain, because a new head would make it look damaged.
             if !is_finished(&**store, &chain)? {
                 return Err(Error::Conflict);
             }
@@ -123,9 +124,11 @@ impl BackupRecorder {
         self.request(move |store| {
             let name = changes_name(&sealed.head.origin.name, sealed.head.sequence);
             let content = sealed.file.as_deref().unwrap_or_default();
-            // An earlier attempt may have stored the file and lost the reply.
-            let is_own = store.create(&name, content)? || store.read(&name)? == sealed.file;
-            if is_own { Ok(()) } else { Err(Error::Conflict) }
+            // Accept an existing file with the same content, because an earlier attempt may have
+            // stored the file and lost the reply.
+            let has_own_content =
+                store.create(&name, content)? || store.read(&name)? == sealed.file;
+            if has_own_content { Ok(()) } else { Err(Error::Conflict) }
         })
         .await
     }
@@ -168,7 +171,8 @@ impl BackupRecorder {
             let name = chain.clone();
             let next = changes_name(&chain, head.sequence + 1);
             let own = self.chain_of(head)?;
-            // Another process can take the chain over between two attempts, or prune it as abandoned.
+            // Check for a conflict on each attempt, because another process can take the chain over
+            // between two attempts, or prune it as abandoned.
             let is_superseded = move |store: &Arc<dyn BackupStore>| {
                 Ok(has_rival(&**store, &name, true)?
                     || store.open(&next)?.is_some()
@@ -179,7 +183,8 @@ impl BackupRecorder {
             }
             self.unfinished.take();
             self.write_head(head.clone()).await?;
-            // Two writers can pass the first check at once. The later one sees the other here.
+            // Check again, because two writers can pass the first check at once. The later one sees
+            // the other here.
             let name = chain.clone();
             if self.request(move |store| has_rival(&**store, &name, true)).await? {
                 self.write_head(Header::naming(kind::PRUNED, &chain)).await?;

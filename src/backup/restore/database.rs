@@ -62,7 +62,8 @@ pub(in crate::backup) fn with_replay<T>(
     let path = scratch.path().join("db");
     let file = File::create_new(&path).map_err(Error::io(path.display()))?;
     let out = Unsynced(OnDisk::default()).open(&path, Open::Write)?;
-    // The open file outlives its name, so a killed process leaves nothing behind.
+    // Remove the directory now. The open file outlives its name, so a killed process leaves nothing
+    // behind.
     drop(scratch);
     let replayed = write(&request, &out, progress)?;
     let image = disk::image(&path, &file, true)?;
@@ -175,14 +176,15 @@ impl Writer {
             self.replayed.time = self.replayed.time.or(reached.map(|mark| mark.time));
             self.replayed.hashes.extend(header.state.hash);
             sequence = header.sequence;
-            let is_done = self.revision == target && sequence >= self.point.sequence;
-            Ok(if is_done { ControlFlow::Break(()) } else { ControlFlow::Continue(()) })
+            let has_reached_target = self.revision == target && sequence >= self.point.sequence;
+            Ok(if has_reached_target { ControlFlow::Break(()) } else { ControlFlow::Continue(()) })
         })?;
         if self.revision != target {
             return Err(Error::damaged(format!("{} ends before revision {target}", chain.name)));
         }
         self.replayed.hashes.dedup();
-        // After a lost connection, the next file has the lookups that were still due.
+        // Take missing TTLs from the next file. After a lost connection, it has the lookups that
+        // were still due.
         if let Ok(next) = finding(chain.file(sequence + 1))? {
             self.leases.fill_unknown(&next.header);
         }

@@ -197,7 +197,8 @@ impl BackupCatalog {
                 BackupTime(change.time)
             ));
         }
-        // A restore with --mark-compacted looks like a compaction.
+        // Warn about any later history, because a restore with --mark-compacted looks like a
+        // compaction.
         Some(format!(
             "the cluster may have been restored or replaced after this revision: the backup could \
              not confirm that {} continues it",

@@ -35,7 +35,7 @@ impl Directory {
             let file = AtomicFile::create(&directory.path.join(name))?.owned_by(owner);
             Ok((directory, file))
         };
-        // Another process can remove the directory while it is empty.
+        // Try once more, because another process can remove the directory while it is empty.
         unless(ErrorKind::NotFound, create())?.map_or_else(create, Ok)
     }
 
@@ -111,7 +111,8 @@ impl BackupStore for Directory {
                 let size = io::copy(content, &mut file)?;
                 commit(file).map(|()| size)
             });
-            // Each attempt at a snapshot has its own directory. This removes only an empty one.
+            // After a failure, remove the directory if it is empty, because each attempt at a
+            // snapshot has its own.
             written.inspect_err(|_| drop(fs::remove_dir(parent_of(path))))
         })
     }

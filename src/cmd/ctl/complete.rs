@@ -63,7 +63,8 @@ fn look_up(slot: &CompletionSlot<'_>) -> Option<Vec<String>> {
 #[expect(clippy::disallowed_methods, reason = "completion has no files or terminal state to clean")]
 fn ask_cluster(subject: Subject, slot: &CompletionSlot<'_>) -> Option<Vec<String>> {
     let deadline = Instant::now() + TIMEOUT;
-    // Request deadlines do not cover SRV lookups, or a certificate file that blocks.
+    // Enforce the time limit from another thread, because request deadlines do not cover SRV
+    // lookups, or a certificate file that blocks.
     let (_running, finished) = mpsc::channel::<()>();
     std::thread::spawn(move || {
         if finished.recv_timeout(TIMEOUT + TIMEOUT / 2) == Err(RecvTimeoutError::Timeout) {
@@ -90,7 +91,8 @@ async fn list(
                 .into_iter()
                 .filter_map(|name| String::from_utf8(name).ok())
                 .collect();
-            // A shell inserts what all candidates share, which would be wrong for a partial list.
+            // For a partial list, offer the typed text too. Otherwise a shell would insert what the
+            // listed names share, which can be wrong.
             if segments.is_partial {
                 names.push(typed.to_owned());
             }
@@ -128,7 +130,7 @@ async fn object_names(client: &Client, collection: &str, typed: &str) -> Vec<Str
     for root in KubernetesRoot::default().prefixes() {
         let collection = [root, collection.as_bytes()].concat();
         let prefix = [&collection[..], &typed.as_bytes()[earlier.len()..]].concat();
-        // The user may be allowed to read only some of the roots.
+        // Skip a root that fails, because the user may be allowed to read only some of them.
         let Ok(found) = client.next_segments(&prefix, MAX_KEYS).await else { continue };
         let found_names =
             found.names.iter().filter_map(|key| str::from_utf8(key.get(collection.len()..)?).ok());

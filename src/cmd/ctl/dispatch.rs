@@ -59,7 +59,7 @@ fn run(words: &[OsString], mode: Mode) -> Exit {
     context.given = line.given;
     let done = dispatch(&line.args.command, &mut context).and_then(|()| context.check_surplus());
     let mut done = done.map_err(|error| explain_format(error, &context));
-    // An error of `make-mirror` can be about the destination.
+    // Do not add the target to an error of `make-mirror`, because it can be about the destination.
     if !matches!(line.args.command, Command::MakeMirror(_)) {
         done = done.map_err(|error| context.add_target_to_hints(error));
         done = done.map_err(|error| error.name_sources(&context.sources));

@@ -14,7 +14,8 @@ pub(super) struct Reader(Option<Sender>);
 impl Reader {
     /// Must be called inside the runtime.
     pub(super) fn of_stdout() -> Self {
-        // A named pipe can get another reader before the next event. Other pipes have no path.
+        // Do not monitor a named pipe, because it can get another reader before the next event.
+        // Other pipes have no path.
         if fs::read_link("/dev/fd/1").is_ok_and(|path| is_named_pipe(&path)) {
             return Self(None);
         }

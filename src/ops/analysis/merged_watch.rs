@@ -54,8 +54,9 @@ impl MergedWatch {
             let watcher = client.watch_stream(stream).watch(request).await?;
             parts.push(Part { watcher, held: Vec::new(), reached: 0 });
         }
-        let is_old = parts.len() > 1 && client.status().await.is_ok_and(|it| notifies_early(&it));
-        let is_unreliable = is_old || is_proxied(&parts);
+        let has_early_notifications =
+            parts.len() > 1 && client.status().await.is_ok_and(|it| notifies_early(&it));
+        let is_unreliable = has_early_notifications || is_proxied(&parts);
         Ok(Self {
             parts,
             header: ResponseHeader::default(),

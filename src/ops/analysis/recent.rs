@@ -91,7 +91,8 @@ async fn read_window(
     // Start one revision early. etcd accepts a watch from the compact revision itself, although it
     // may have dropped the deletions of that revision.
     let began = replay.run(after - 1, last, &mut keep).await?;
-    // A compaction can run between the watches of two ranges.
+    // Keep only the revisions after `began`. An earlier range can have older ones, because a
+    // compaction can run between the watches of two ranges.
     let mut revisions = newest.revisions.split_off(&(began + 1));
     order_transactions(replay, &mut revisions).await?;
     let mut events = Vec::from_iter(revisions.into_values().flatten());
@@ -141,7 +142,8 @@ async fn order_transactions(
         return Ok(());
     }
     let Some(enclosing) = replay.enclosing().await? else { return Ok(()) };
-    // A watch for each batch skips the other keys in between, but costs etcd a pass over its history.
+    // Use a watch for each batch only if there are few. That skips the other keys in between, but
+    // each watch costs etcd a pass over its history.
     let mut spans = batches(&mixed);
     if spans.len() > MAX_EXTRA_WATCHES {
         spans = vec![&mixed];

@@ -92,7 +92,8 @@ impl<'a> Replay<'a> {
         let mut parts = Pipeline::default()
             .call_each(readable_scopes(client, selector).await?, part_of)
             .await?;
-        // Some releases show the status only to root.
+        // Go on without the status if it is denied, because some releases show the status only to
+        // root.
         let status = match client.status().await {
             Err(error) if error.is_transient() => return Err(error.into()),
             status => status.ok(),
@@ -267,8 +268,8 @@ impl Watch<'_> {
             if is_short && self.replay.notifies_early && !watcher.is_proxied() {
                 self.reached = self.reached.max(response.header.unwrap_or_default().revision);
             }
-            // After the first batch, a proxy can merge the watch with that of another client, which
-            // silently skips the remaining batches.
+            // Start a new watch after each batch through a proxy. It can merge the watch with that
+            // of another client, which silently skips the remaining batches.
             if self.reached >= self.end || (has_full_batch && watcher.is_proxied()) {
                 return Ok(());
             }
@@ -311,21 +312,24 @@ impl Watch<'_> {
                     }
                 }
                 Some(revision) = OptionFuture::from(pass.as_mut()) => {
-                    // A member that lags has not stored the last events yet.
+                    // Count the pass only if the member has reached `end`, because one that lags
+                    // has not stored the last events yet.
                     if revision? >= self.end {
                         passes -= 1;
                     }
                     pass = (passes > 0).then(|| Box::pin(watcher.next_sync_pass(key.clone())));
                 }
                 _ = ticks.tick() => {
-                    // A large response can take longer than the timeout on a slow link.
+                    // Restart the timeout while data arrives, because a large response can take
+                    // longer than the timeout on a slow link.
                     if watcher.take_received_bytes() > MAX_IDLE_BYTES {
                         began = Instant::now();
                         deadline = self.replay.client.limit();
                     }
                     let is_late = deadline.is_some_and(|deadline| deadline <= Instant::now());
                     let is_stuck = needs_progress && began.elapsed() >= PROXY_TIMEOUT;
-                    // A proxy with `--namespace` can also hide the last event from a watch of all keys.
+                    // Blame the proxy for a timeout too. One with `--namespace` can hide the last
+                    // event from a watch of all keys.
                     if watcher.is_proxied() && (is_late || is_stuck) {
                         return Err(AnalysisError::Proxy);
                     }

@@ -223,7 +223,8 @@ impl<'a> Scan<'a> {
             let client = self.client;
             let read = |request| async move {
                 match client.range(request).await {
-                    // The caller may stop before that range, or need the keys before it.
+                    // Defer the denial, because the caller may stop before that range, or need the
+                    // keys before it.
                     Err(error) if error.code() == Code::PermissionDenied => Ok(None),
                     page => page.map(Some),
                 }

@@ -100,19 +100,21 @@ fn find_stored_login(
         let is_admin = stored.user(user).is_ok_and(|it| it.has_role(ROOT));
         (is_admin && !is_demoted) || changes.contains(&AuthStep::GrantRole { user, role: ROOT })
     };
-    // Clients do not log in with an empty password.
+    // An empty password does not count, because clients do not log in with one.
     let has_password = |user: &str| {
         let hash = stored.user(user).ok().and_then(|it| it.password_hash());
         hash.is_some_and(|hash| !hash.is_empty() && !verify_password(b"", hash))
     };
-    // The author of `no-password: true` does not expect to need that user's old password.
+    // Do not count on the old password of a user with `no-password: true`, because the file's
+    // author does not expect to need it.
     let is_disabled = |user: &str| {
         file.users.iter().any(|it| it.name == user && matches!(it.password, Password::Disabled))
     };
     let can_log_in =
         |user: &String| will_be_admin(user) && !is_disabled(user) && has_password(user);
     let has_stored_password = stored.user_names().iter().any(can_log_in);
-    // etcd ignores the client's password while authentication is off.
+    // Compare the client's password with the stored hash, because etcd ignores it while
+    // authentication is off.
     let knows_password = match &client.config().identity {
         Identity::Password { user, password } if !password.is_empty() && can_log_in(user) => {
             let hash = stored.user(user).ok().and_then(|it| it.password_hash());

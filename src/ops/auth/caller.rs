@@ -23,7 +23,8 @@ impl CallerRights {
     /// Fails if the cluster needs a login, and does not accept the client's.
     pub(crate) async fn read(client: &Client) -> Result<Self, Error> {
         let auth_enabled = match is_auth_enabled(client).await {
-            // Some releases answer only a user with the root role.
+            // A denial shows that auth is enabled. Some releases answer only a user with the root
+            // role.
             Err(error)
                 if error.is(errors::PERMISSION_DENIED) || error.is(errors::USER_NOT_FOUND) =>
             {

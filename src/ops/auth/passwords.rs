@@ -158,7 +158,8 @@ async fn is_current(
     client: &Client,
 ) -> Result<bool, PasswordError> {
     match client.is_password_valid(&user.name, password).await {
-        // etcd would report success for a new password, and still reject every login.
+        // Refuse, because etcd would report success for a new password, and still reject every
+        // login.
         Err(error) if error.is(errors::NO_PASSWORD_USER) => {
             let reason = "was created without a password, and etcd cannot add one; delete the \
                           user first, or give it `no-password: true`";

@@ -56,7 +56,8 @@ impl<'a> Planner<'a, '_> {
             if stored.is_none() {
                 self.grants.push(AuthStep::AddRole { role: &role.name });
             }
-            // The root role permits everything, and newer releases hide what is stored for it.
+            // Skip the role root. It permits everything, and newer releases hide what is stored for
+            // it.
             if role.name != ROOT {
                 let changes = permissions::compare(role, stored.map_or(&[], Vec::as_slice))?;
                 self.grants.extend(changes.grants);
@@ -171,7 +172,8 @@ impl<'a> Planner<'a, '_> {
     fn may_be_caller(&self, user: &str) -> bool {
         match self.options.caller.filter(|caller| self.is_admin(caller)) {
             Some(caller) => caller == user,
-            // An opaque token or a proxy hides the name, but only an administrator can list users.
+            // If the caller's name is unknown, it can be any administrator. An opaque token or a
+            // proxy hides the name, but only an administrator can list users.
             None => self.cluster.auth_enabled && self.is_admin(user),
         }
     }

@@ -38,8 +38,8 @@ pub(super) async fn plan(
             report(DefragEvent::Behind { endpoint: &endpoint, reason: NO_LEADER })?;
         }
     }
-    // A load balancer can lead to another member than it did when the endpoints were chosen.
-    // Without a member list, equal IDs prove nothing, because separate clusters can have them.
+    // Reject two endpoints that lead to one member, as a load balancer can since they were chosen.
+    // Do so only with a member list, because separate clusters can have equal IDs.
     let id = |at: usize| header(&members[at].0).member_id;
     if options.whole_cluster
         && let Some(at) = (1..members.len()).find(|at| id(at - 1) == id(*at))
@@ -68,7 +68,8 @@ async fn find_voters(
     let mut proxies = Vec::new();
     for (status, took, endpoint) in join_all(replies).await {
         match status {
-            // A member without a leader blocks on a new login token.
+            // Skip a member that hangs because it has no leader. Such a member blocks on a new
+            // login token.
             Err(error) if is_pending(&error) && is_leaderless(client, &endpoint).await => {
                 report(DefragEvent::Behind { endpoint: &endpoint, reason: NO_LEADER })?;
             }

@@ -74,7 +74,7 @@ async fn wait_for_end(
         match find_transfer(member).await {
             Ok(Some(latest)) => transfer = latest,
             Ok(None) => return Ok(()),
-            // Nothing shows that the transfer has ended.
+            // Keep waiting, because nothing shows that the transfer has ended.
             Err(_) => {}
         }
     }

@@ -34,14 +34,15 @@ pub(super) async fn measure(
     if status.leader == 0 {
         return Ok(status);
     }
-    // The forced commit must not be the one that ends a recent compaction.
+    // Wait first, so that the forced commit is not the one that ends a recent compaction.
     sleep(COMMIT_TIME).await;
     let request = CompactionRequest { revision: COMPACTED_REVISION, physical: true };
-    // After another error than the rejection, the member keeps its old figure. If it does not work,
-    // the checks before its turn say so.
+    // Ignore the result. The rejection is expected, and after another error the member keeps its
+    // old size in use. If the member does not work, the checks before its turn say so.
     let _ = member.within(work_timeout).compact(request).await;
-    // An old figure would keep a full cluster full, and etcd 3.4 skips an empty commit. A second
-    // NOSPACE alarm is a write that has no effect, as long as the first is active.
+    // During a NOSPACE alarm, force commits by raising and clearing a second one, which has no
+    // other effect. etcd 3.4 skips an empty commit, and an old size in use would keep a full
+    // cluster full.
     for _ in 0..COMMITS_DURING_ALARM {
         let status = member.status().await?;
         if alarmed([&status].into_iter(), "NOSPACE").is_empty() {
@@ -52,7 +53,7 @@ pub(super) async fn measure(
             member_id: NO_MEMBER,
             alarm: AlarmType::Nospace.into(),
         };
-        // A request that has failed may still be applied.
+        // Clear the alarm even if raising it has failed, because that request may still be applied.
         let raised = member.alarm(request(AlarmAction::Activate)).await;
         member.alarm(request(AlarmAction::Deactivate)).await?;
         raised?;

@@ -110,7 +110,8 @@ impl<'a> MirrorDestination<'a> {
             self.history.confirm(header)?;
             if found != write.mod_revision {
                 if self.is_lost(&write, found).await? {
-                    // A deletion and a compaction between two checks look the same.
+                    // Mention the other cause if the key is absent, because a deletion and a
+                    // compaction between two checks look the same.
                     let doubt =
                         if found == 0 { ", unless another client deleted that key" } else { "" };
                     let key = write.key.escape_ascii();

@@ -60,7 +60,8 @@ impl RestartLock {
             return Ok(LockAttempt::Held);
         };
         if error.is(errors::NO_SPACE) {
-            // Another run may have taken the lock before the alarm.
+            // Check whether the lock exists, because another run may have taken it before the
+            // alarm.
             if !self.exists().await? {
                 return Ok(LockAttempt::NoSpace);
             }

@@ -38,7 +38,8 @@ pub(crate) enum RestartEvent<'e> {
     AwaitsStop(&'e Member),
     /// This repeats until the member is back.
     AwaitsReturn(&'e Member),
-    /// A member that was down answers, but the hook may not be what has started it.
+    /// A member that was down answers again. Its supervisor may have started it, so the run waits
+    /// in case the hook still stops it.
     AwaitsLateStop(&'e Member),
     Back {
         member: &'e Member,
@@ -56,7 +57,7 @@ pub(crate) enum RestartProof {
     StartTime,
     /// A held connection breaks. A tunnel that drops would look the same.
     Connection,
-    /// The member accepted no connection before.
+    /// The member was down before the hook ran, and now it answers.
     Answer,
 }
 
@@ -64,7 +65,8 @@ pub(crate) enum RestartProof {
 #[derive(Debug)]
 pub(crate) enum RestartObstacle {
     Request(Error),
-    /// This run has failed to renew its lock, and a lease with that ID exists.
+    /// This run did not renew its lock in time. The lock's lease exists, but another run may hold
+    /// it by now.
     LapsedLock,
     NotWorking {
         name: String,

@@ -40,8 +40,9 @@ impl RollCall {
         let mut endpoints = client.endpoints();
         for member in survey.members() {
             let location = survey.locate(client, member).await.clone();
-            let is_known = topology.seeds.iter().any(|seed| topology.reaches(seed, member));
-            if location.status.is_ok() && !member.is_learner && !is_known {
+            let is_reached_by_seed =
+                topology.seeds.iter().any(|seed| topology.reaches(seed, member));
+            if location.status.is_ok() && !member.is_learner && !is_reached_by_seed {
                 endpoints.push(location.endpoint.clone());
             }
             let failure = liveness[&member.id].failure().map(str::to_owned);

@@ -162,7 +162,8 @@ impl<'a> RollingRestart<'a> {
         }
         let hook_ended = Instant::now();
         let mut back = witness.await_return(self.client, &self.options, report).await?;
-        // A supervisor may have started the member, with the hook's own stop still to come.
+        // Wait before the next member. A supervisor may have started the member, with the hook's
+        // own stop still to come.
         if witness.proof() == RestartProof::Answer && self.pending.len() > 1 {
             report(RestartEvent::AwaitsLateStop(member))?;
             sleep_until(hook_ended + LOCK_TTL).await;
@@ -211,7 +212,7 @@ impl<'a> RollingRestart<'a> {
         lock: &RestartLock,
         report: Reporter<'_>,
     ) -> Result<Option<Witness>, RestartError> {
-        // The lock comes first, because another run would explain a silent member.
+        // Take the lock before the roll call, because another run would explain a silent member.
         let attempt =
             if self.pending.is_empty() { Ok(LockAttempt::Held) } else { lock.acquire().await };
         if matches!(attempt, Ok(LockAttempt::Taken)) {
@@ -248,9 +249,9 @@ impl<'a> RollingRestart<'a> {
         }
         for attendee in &call.members {
             let is_pending = self.pending.iter().any(|it| it.id == attendee.member.id);
-            let is_named = is_pending && !self.options.names.is_empty();
+            let is_selected_by_name = is_pending && !self.options.names.is_empty();
             if let Err(reason) = &attendee.location.status
-                && !is_named
+                && !is_selected_by_name
             {
                 return Err(RestartError::Silent { name: attendee.name(), reason: reason.clone() });
             }
@@ -272,10 +273,10 @@ impl<'a> RollingRestart<'a> {
     ///
     /// A large cluster could lose a second member, but the last restart may have broken the first.
     fn require_working(&self, call: &RollCall, order: &[&Attendee]) -> Result<(), RestartError> {
-        let is_named = !self.options.names.is_empty();
+        let is_selected_by_name = !self.options.names.is_empty();
         for attendee in &call.members {
             let Some(reason) = attendee.failure.clone() else { continue };
-            if !is_named || order.iter().all(|it| it.member.id != attendee.member.id) {
+            if !is_selected_by_name || order.iter().all(|it| it.member.id != attendee.member.id) {
                 return Err(RestartObstacle::NotWorking { name: attendee.name(), reason }.into());
             }
         }
@@ -313,7 +314,8 @@ impl<'a> RollingRestart<'a> {
             step_down(self.client, &next.location.endpoint, done, metrics_urls, dry_run, report)
                 .await?;
         }
-        // The other voter, if there is one, has passed the roll call.
+        // A forced run accepts the outage here. The other voter, if there is one, has passed the
+        // roll call.
         if call.always_needs(next) && self.options.force && next.rank() > RestartRank::Failing {
             return Ok(report(RestartEvent::Outage(member))?);
         }
@@ -322,7 +324,8 @@ impl<'a> RollingRestart<'a> {
             if cluster.doubt_about_links(member.id).is_none() {
                 return Ok(report(RestartEvent::CanStop { member, cluster: &cluster })?);
             }
-            // The new leader's view would settle the doubt.
+            // A dry run that would move the leadership goes on, because the new leader's view would
+            // settle the doubt.
             if would_move {
                 return Ok(());
             }

@@ -140,7 +140,7 @@ impl Witness {
         {
             return Err(RestartError::OtherCluster { name, cluster_id });
         }
-        // A new setting can change the member's client URL.
+        // List the members again, because a new setting can change the member's client URL.
         let survey = match MemberSurvey::list(client, options.metrics_urls).await {
             Ok(survey) => survey,
             Err(error) => return Ok(RestartStage::Away(reason(&error))),

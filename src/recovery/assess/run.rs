@@ -23,7 +23,8 @@ const MAX_LISTED: usize = 20;
 pub(crate) enum Depth {
     /// The caller replays it, or does not need the rows.
     WithoutReplay,
-    /// Tries to prove a match. The caller decides whether to call [`compare_with_wal`].
+    /// Only checks whether the database matches the WAL. To list the differences, the caller calls
+    /// [`compare_with_wal`].
     MatchOnly,
     Full,
 }
@@ -71,19 +72,26 @@ pub(crate) fn assess(
     }
     result.matches_wal &= faults.is_empty();
     for finding in faults {
-        // A row that does not decode has a more precise finding.
+        // Always report a stale root. Skip the other faults if the report already has damage,
+        // because a row that does not decode has a more precise finding there.
         if finding.cause == FindingCause::StaleRoot || result.report.verdict() < Severity::Damaged {
             result.report.findings.push(finding);
         }
     }
-    let is_zeroed = |cause: &FindingCause| matches!(cause, FindingCause::ZeroedValue(_));
-    let is_settled = result.report.findings.iter().any(|Finding { severity, cause, .. }| {
-        *severity >= Severity::Unread && !is_zeroed(cause) && !cause.is_doubt()
-    });
-    if !is_settled && !result.matches_wal && depth == Depth::Full {
+    // The comparison is expensive, so skip it if a finding already decides the verdict.
+    let has_conclusive_finding = result.report.findings.iter().any(is_conclusive);
+    if !has_conclusive_finding && !result.matches_wal && depth == Depth::Full {
         compare_with_wal(input, &mut result.report);
     }
     Ok(result)
+}
+
+/// Returns whether a finding shows damage or an unreadable file, whatever the WAL holds.
+///
+/// A doubt does not. Neither does a zeroed value, because a client may have written the zeros.
+fn is_conclusive(Finding { severity, cause, .. }: &Finding) -> bool {
+    let is_zeroed = matches!(cause, FindingCause::ZeroedValue(_));
+    *severity >= Severity::Unread && !is_zeroed && !cause.is_doubt()
 }
 
 /// Adds the differences between the database and the WAL of a data directory.
@@ -141,7 +149,8 @@ fn replay(input: RecoveryInput<'_>, report: &mut Report) -> Result<bool, Error> 
         let journal = Journal::read(&sources, &input.opening.temporary, None)?;
         let timeline = solve(&journal)?;
         if report.causes().any(|cause| matches!(cause, FindingCause::ZeroedValue(_))) {
-            // A checksummed entry with the same zeros shows that a client wrote them.
+            // Drop the findings about zeroed values that the WAL confirms. A checksummed entry with
+            // the same zeros shows that a client wrote them.
             let rows = sources.table.rows.iter().zip(&timeline.replay.findings.confirmed);
             let logged: BTreeSet<_> = rows
                 .filter(|(_, is_confirmed)| **is_confirmed)
@@ -152,8 +161,9 @@ fn replay(input: RecoveryInput<'_>, report: &mut Report) -> Result<bool, Error> 
             );
         }
         let file = sources.table.files[0].path();
-        // `source` also compares a database with harmless damage.
-        let is_explained = report.findings.iter().any(|finding| {
+        // Add the generic finding below only if no finding describes the damaged rows yet. The
+        // input checks in `recovery::source` also compare a database that has harmless damage.
+        let has_specific_damage = report.findings.iter().any(|finding| {
             finding.severity == Severity::Damaged
                 && matches!(
                     finding.cause,
@@ -166,7 +176,7 @@ fn replay(input: RecoveryInput<'_>, report: &mut Report) -> Result<bool, Error> 
             report.findings.push(finding(Severity::Damaged, cause, file, byte, what))
         };
         let mut differences = timeline.differences()?;
-        if sources.damaged && !is_explained && differences.is_empty() {
+        if sources.damaged && !has_specific_damage && differences.is_empty() {
             add(
                 FindingCause::Other,
                 None,

@@ -120,7 +120,8 @@ impl<'p, 'i> Scan<'p, 'i> {
         carve::rows(&bytes, offset, |row| self.rows.push(row));
         let carved = self.rows.get(before..).unwrap_or_default();
 
-        // A carved row shows only that its own pages are readable.
+        // Count the pages between the carved rows as empty, because a carved row shows only that
+        // its own pages are readable.
         let page_size = u64::from(pages.tx.reader().page_size());
         let mut next = if pages.has_header(id) { id.0 + 1 } else { id.0 };
         for row in carved {

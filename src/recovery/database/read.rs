@@ -82,7 +82,8 @@ impl RecoveredDatabase {
             found.buckets = newest.tree.buckets.clone();
             found.is_current = newest.is_last && newest.tree.index.is_some();
             found.damaged = newest.damaged || !found.is_current;
-            // If the root page of the last commit is outdated, an earlier commit passes for the last.
+            // Check that no page has a later revision. If the root page of the last commit is
+            // outdated, an earlier commit passes for the last.
             if found.damaged && found.is_current {
                 found.is_current = newest_revision(&pages) <= Some(newest.tree.revision.high);
             }
@@ -179,7 +180,7 @@ fn walk_commits(pages: &Pages<'_>) -> (Vec<Walk>, Buckets) {
     {
         return (vec![walk], buckets);
     }
-    // A root that is newer than the meta pages means that those are stale or lost.
+    // Look for a root that is newer than the meta pages. It means that those are stale or lost.
     let named = commits.iter().map(|commit| commit.recency(pages)).max();
     let newer = orphaned_commits(pages)
         .filter(|commit| commit.buckets.contains_key(&Bucket::Key))
@@ -192,7 +193,8 @@ fn walk_commits(pages: &Pages<'_>) -> (Vec<Walk>, Buckets) {
     walks.sort_by_key(|walk| Reverse(walk.tree.index.unwrap_or(u64::MAX)));
     // Without any meta page, the newest root in the file is the last one written.
     let may_be_stale = !pages.meta_roots.is_empty();
-    // A root from before a restore has a higher index too, but no higher revision.
+    // Accept the newer root only if its revision is no lower. A root from before a restore has a
+    // higher index too, but no higher revision.
     if let Some(walk) = newer.and_then(|commit| Walk::read(pages, &commit, &buckets, may_be_stale))
         && walks.iter().all(|named| named.tree.revision.low <= walk.tree.revision.low)
     {

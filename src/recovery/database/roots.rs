@@ -70,7 +70,8 @@ impl<'i> Commit<'i> {
         into: &mut Buckets,
     ) -> bool {
         let Some(root) = self.buckets.get(&bucket) else {
-            // An unknown bucket may be this one with a corrupt name.
+            // Treat the bucket as really absent only if the commit is sound and has no unknown
+            // bucket. An unknown bucket may be this one with a corrupt name.
             return self.has_meta_page && !self.damaged && self.unknown.is_empty();
         };
         let mut intact = true;
@@ -126,7 +127,7 @@ pub(crate) fn read_buckets(image: &dyn Image) -> Buckets {
     let pages = Pages::open(image);
     let (_, mut buckets) = read_commits(&pages);
     if pages.meta_roots.len() < 2 {
-        // A later commit may be lost.
+        // Mark every bucket as damaged, because a later commit may be lost.
         buckets.damaged.extend(Bucket::ALL);
     }
     buckets
@@ -155,7 +156,8 @@ pub(super) fn read_commits<'i>(pages: &Pages<'i>) -> (Vec<Commit<'i>>, Buckets) 
     commits.extend(orphaned_commits(pages));
     commits.split_at_mut(ordered).1.sort_by_cached_key(|commit| Reverse(commit.recency(pages)));
     let (mut buckets, lost) = combine(pages, &commits);
-    // Only these buckets outgrow the root page and have rows that identify their bucket.
+    // Scan the file for the leaves of lost buckets. Only these buckets outgrow the root page and
+    // have rows that identify their bucket.
     for bucket in [Bucket::Lease, Bucket::AuthUsers, Bucket::AuthRoles] {
         if lost.contains(&bucket) {
             for page in pages.all().filter(|page| is_leaf_of(bucket, page)) {

@@ -50,7 +50,8 @@ pub(in crate::recovery) fn examine_last_commit(
     let commit = Commit::read(&pages, *root);
     let mut faults = Vec::new();
     let mut buckets = Buckets::default();
-    // A corrupt key in these buckets makes etcd ignore the row.
+    // Check that these buckets have only valid rows, because a corrupt key in them makes etcd
+    // ignore the row.
     for bucket in [Bucket::Meta, Bucket::Auth, Bucket::Cluster] {
         if commit.buckets.contains_key(&bucket) && !commit.copy_bucket(&pages, bucket, &mut buckets)
         {
@@ -189,7 +190,7 @@ fn lacks_newest_rows(
     if !hidden.contains(&newest.cast_unsigned()) {
         return None;
     }
-    // The later rows can belong to a commit that has no meta page.
+    // Report nothing if the later rows can belong to an interrupted commit, which has no meta page.
     if is_last && may_be_interrupted(pages, index, newest - last) {
         return None;
     }

@@ -120,10 +120,12 @@ impl Walk {
         let is_partial = may_be_subtree(pages, root, &leaves.rows, reach, &state, signs);
         let holes = leaves.holes(&gaps, is_partial);
 
-        // A compaction can remove the newest rows if they are tombstones.
+        // Use the compacted revision as a lower bound, because a compaction can remove the newest
+        // rows if they are tombstones.
         let last = reach.revision.max(compacted);
         let is_open_ended = holes.last().is_some_and(|hole| hole.end == END);
-        // Without bucket `meta`, any gap may be the work of a compaction.
+        // Without bucket `meta`, treat every gap as compacted, because any of them may be the work
+        // of a compaction.
         if !meta_is_intact && let Some(gap) = gaps.last() {
             compacted = gap.end.main;
         }
@@ -150,7 +152,8 @@ impl Walk {
             file: 0,
         };
         let mut walk = Self { tree, rows, holes, losses, is_last: commit.is_last, damaged, used };
-        // An outdated root shows another moment than the other buckets do.
+        // Discard the rows of an outdated root, because it shows another moment than the other
+        // buckets do.
         if matches!(state, RootState::Stale(_)) {
             walk.discard();
         }
@@ -246,7 +249,8 @@ impl Leaves {
     /// Such a leaf is an old copy, and may lack rows too.
     fn reject_old_copies<'i>(&mut self, pages: &Pages<'i>, root: &Root<'i>, finished: i64) {
         let is_old_tombstone = |row: &Row| row.tombstone && row.main < finished;
-        // Finding all such rows takes another pass, so that needs a first sign of stale pages.
+        // Return unless there is a first sign of stale pages, because finding all old copies takes
+        // another pass.
         if !self.has_misplaced_page && !self.rows.iter().any(is_old_tombstone) {
             return;
         }
@@ -281,14 +285,14 @@ impl Leaves {
     fn holes(&self, gaps: &[Range<Revision>], is_partial: bool) -> RangeSet<Revision> {
         let mut holes: Vec<_> = self.losses.iter().map(|loss| loss.rows.clone()).collect();
         for gap in gaps {
-            // The row after a gap is suspect too, because its own revision may be corrupt.
+            // Include the row after the gap in the hole, because its own revision may be corrupt.
             holes.push(gap.start..Revision::new(gap.end.main, gap.end.sub + 1));
         }
         if is_partial {
             holes.push(START..self.rows.first().map_or(END, Row::revision));
             holes.push(self.rows.last().map_or(END, Row::successor)..END);
         }
-        // `RangeSet` panics on an empty range.
+        // Drop the empty ranges, because `RangeSet` panics on them.
         holes.into_iter().filter(|hole| !hole.is_empty()).collect()
     }
 }

@@ -138,8 +138,9 @@ impl WriteTally {
                 self.attempt(&put.key, expected(&put.key), put.lease, false)
             }
             RequestOperation::DeleteRange(delete) if delete.range_end.is_empty() => {
-                let is_gone = self.keys.get(&delete.key[..]).is_some_and(|last| last.is_deleted);
-                if !is_gone {
+                let is_already_deleted =
+                    self.keys.get(&delete.key[..]).is_some_and(|last| last.is_deleted);
+                if !is_already_deleted {
                     self.attempt(&delete.key, expected(&delete.key), 0, request.txn.is_none());
                 }
             }

@@ -83,7 +83,8 @@ impl<'i> Matcher<'i> {
 
     #[inline]
     fn record(&mut self, located: &Located<'_>) -> Result<(), Doubt> {
-        // The other checks report a wrong checksum, and a torn write is not part of the WAL.
+        // Skip a record with a wrong checksum. The other checks report it, and a torn write is not
+        // part of the WAL.
         if !located.checked || located.record.kind != RecordKind::Entry {
             return Ok(());
         }

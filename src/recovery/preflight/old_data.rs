@@ -177,14 +177,16 @@ impl OldMember {
         };
         let (stored, applied) = inspect::with_database(&self.path, opening, read).ok()?;
         let stored = stored?;
-        // Each entry that is only in the WAL can add one revision.
+        // Compute an upper bound of the revision. Each entry that is only in the WAL can add one
+        // revision.
         let bound = stored.saturating_add(self.unapplied(applied).unwrap_or(0));
         if bound < exact_from || bound == stored {
             return Some(bound);
         }
         let options = ReplayOptions { no_mmap: opening.no_mmap, wait: None };
         Some(match store::replay(&self.path, self.existing_wal(), options) {
-            // Other members may have committed the entries that this one omits.
+            // Add a revision for each entry that the replay omits, because other members may have
+            // committed it.
             Ok(replayed) => replayed.view.revision().unsigned_abs() + (replayed.last - replayed.to),
             Err(_) => bound,
         })

@@ -208,7 +208,8 @@ impl RestoreRequest<'_> {
             return None;
         }
         let new = self.lowest_revision();
-        // After a bump, even the old revision itself stands for other data.
+        // Count an equal revision as a fall too. After a bump, even the old revision itself stands
+        // for other data.
         if let Some(old) = old
             && old >= new
             && old > self.content.revision.max(1)
@@ -220,7 +221,8 @@ impl RestoreRequest<'_> {
         }
         match old {
             None => Some(RestoreHarm::RevisionUnknown),
-            // This member may lag behind the one that the API server has watched.
+            // Kubernetes data always needs a bump, because this member may lag behind the one that
+            // the API server has watched.
             Some(_) => self.content.is_kubernetes.then_some(RestoreHarm::KubernetesWithoutBump),
         }
     }

@@ -30,7 +30,8 @@ impl CheckedSource {
     /// Reads what decides the bump. etcdutl's restore does not depend on it.
     pub(crate) fn content(&self, opening: &Opening) -> Result<DataContent, OpenError> {
         let Self::Opened(source) = self else { return Ok(DataContent::default()) };
-        // `DataContent::of` reads every row of a database that has no Kubernetes object.
+        // Use the known facts if possible, because `DataContent::of` reads every row of a database
+        // that has no Kubernetes object.
         if source.facts().is_some_and(|facts| facts.lacks_kubernetes_keys) {
             let revision = source.with_database(opening, newest_revision)?;
             return Ok(DataContent { revision, is_kubernetes: false });
@@ -56,7 +57,8 @@ impl CheckedSource {
             {
                 return Ok(Some(stored));
             }
-            // A member's file has unused space after its last page, and a snapshot has none.
+            // Hash only up to the last page in use. A member's file has unused space after its last
+            // page, and a snapshot has none.
             let used = reader.offset(reader.tx().meta().hwm).min(image.len());
             Ok(Some(trailer::digest(image, trailer::offset(image.len()).unwrap_or(used))?))
         })

@@ -96,11 +96,12 @@ impl<'a> MemberPaths<'a> {
     /// Only reads, and takes no lock.
     pub(crate) fn check(directories: MemberDirectories<'a>) -> Result<Self, TargetError> {
         let data_dir = directories.data_dir;
-        // Another user may not even see what is in the directory.
+        // Check the owner first, because another user may not even be able to list the directory.
         if let Some(owner) = other_owner(data_dir) {
             return Err(TargetError::OtherOwner { data_dir: data_dir.to_owned(), owner });
         }
-        // A running ekd explains why `member` is gone.
+        // If the layout is wrong and an ekd is running, report the ekd, because it explains why
+        // `member` is gone.
         let separate_wal = check_layout(directories)
             .map_err(|error| expect_no_ekd(data_dir, None).err().unwrap_or(error))?;
         let disk = OnDisk::default();
@@ -210,13 +211,15 @@ fn check_layout(directories: MemberDirectories<'_>) -> Result<Option<PathBuf>, T
     }
     let [member, wal] = [layout::MEMBER, layout::WAL].map(|it| data_dir.join(it));
     if let Some(separate) = find_separate_wal(data_dir, wal_dir)? {
-        // Its disk may be unmounted, and would bring the old WAL back.
+        // Refuse if the separate WAL directory is missing. Its disk may be unmounted, and mounting
+        // it would bring the old WAL back.
         if matches!(separate.try_exists(), Ok(false)) && (member.exists() || !is_configured) {
             return Err(TargetError::MissingWal { wal: separate });
         }
         return Ok(Some(separate));
     }
-    // A user who cannot search a directory does not know that something is missing from it.
+    // Count a path as missing only if the lookup succeeds. A user who cannot search a directory
+    // does not know that something is missing from it.
     let is_missing = |path: &Path| matches!(path.try_exists(), Ok(false));
     match wal_dir {
         None if is_missing(&member) && !is_configured => {
@@ -260,7 +263,7 @@ fn find_separate_wal(
 
 /// Returns whether a rename of the directory `path` would fail, or would leave its files behind.
 fn is_link_or_mount(path: &Path) -> bool {
-    // A final slash would make the lookup follow a link.
+    // Strip a final slash, which would make the lookup follow a link.
     let Ok(found) = path.components().as_path().symlink_metadata() else { return false };
     found.is_symlink() || path.join("..").metadata().is_ok_and(|above| above.dev() != found.dev())
 }

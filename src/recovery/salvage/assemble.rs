@@ -59,7 +59,7 @@ impl Assembly {
             let value = write.record.map(|record| replay.value(&record, &mut cache)).transpose()?;
             let mut kv = KeyValue { key, ..KeyValue::default() };
             if let Some((record, value)) = write.record.zip(value.as_deref()) {
-                // Estimated counters must still be a pair that etcd could have written.
+                // Clamp the estimated counters to a pair that etcd could have written.
                 let create = if record.version == 1 { main } else { record.create.min(main - 1) };
                 let version =
                     if write.is_exact { record.version } else { record.version.min(main) };
@@ -114,20 +114,20 @@ impl<'r> Plan<'r> {
         let replay = self.replay;
         let mut selected = Vec::new();
         // Whether the key's state at the compacted revision is found. Older writes do not matter.
-        let mut is_done = vec![false; replay.journal.keys.all().len()];
+        let mut has_state_at_compaction = vec![false; replay.journal.keys.all().len()];
         for (number, write) in replay.writes.iter().enumerate().rev() {
             let key = write.key.index();
             let verdict = &verdicts[key];
             let is_final = verdict.state.origin == StateOrigin::Write(number);
             let is_in_history = is_final || self.is_proven_before(number, verdict.state.origin);
-            if is_done[key] || !is_in_history {
+            if has_state_at_compaction[key] || !is_in_history {
                 continue;
             }
 
             let span = replay.span_of(write);
             let is_lost = self.has_lost_row(number, verdict);
             let is_needed = if span.high <= self.compacted {
-                is_done[key] = true;
+                has_state_at_compaction[key] = true;
                 self.supersede(replay.last_row(write.key, span.low - 1));
                 self.survives_compaction(write)
             } else {

@@ -1,7 +1,14 @@
 //! Estimates how many keys were lost. Their names are gone, so the report cannot list them.
 //!
 //! The estimate tells a small loss from a disaster. It assumes that the lost pages resembled the
-//! readable ones.
+//! readable ones. For each range of lost pages:
+//!
+//! ```text
+//! lost keys = estimated rows in the range
+//!           * fraction of the nearby rows that are current
+//!           * fraction of its revisions that are unverified
+//!           - current rows that other sources have supplied
+//! ```
 
 use super::SalvageReport;
 use crate::recovery::database::LostPages;
@@ -35,25 +42,29 @@ pub(super) fn lost_keys(
     let mut total = 0.0;
     for loss in losses {
         let span = Span::overlapping(&loss.rows).intersect(Span::at_most(report.revision));
-        let open: f64 = span.parts_of(&unverified).map(width).sum();
-        if open == 0.0 {
+        let unverified_count: f64 = span.parts_of(&unverified).map(width).sum();
+        if unverified_count == 0.0 {
             continue;
         }
-        let inside = position(span.low)..position(span.high + 1);
-        let around = inside.start.saturating_sub(NEIGHBORS)..rows.len().min(inside.end + NEIGHBORS);
-        let share = around.clone().filter(is_current).count() as f64 / around.len().max(1) as f64;
+        let rows_inside = position(span.low)..position(span.high + 1);
+        let nearby_rows = rows_inside.start.saturating_sub(NEIGHBORS)
+            ..rows.len().min(rows_inside.end + NEIGHBORS);
+        let current_count = nearby_rows.clone().filter(is_current).count();
+        let current_fraction = current_count as f64 / nearby_rows.len().max(1) as f64;
         let parts = span.parts_of(&unverified);
-        let refilled = parts
+        let supplied_rows = parts
             .flat_map(|part| position(part.low)..position(part.high + 1))
             .filter(|row| {
                 matches!(rows[*row].source, RowSource::Base | RowSource::Wal | RowSource::Inferred)
             })
             .filter(is_current);
-        let expected = loss.estimate? as f64 * share * open / width(span);
-        total += (expected - refilled.count() as f64).max(0.0);
+        let estimated_rows = loss.estimate? as f64;
+        let expected = estimated_rows * current_fraction * unverified_count / width(span);
+        total += (expected - supplied_rows.count() as f64).max(0.0);
     }
-    // Stale pages look readable, so a result of 0 is no evidence that the revisions held no keys.
     let estimate = total.round() as u64;
-    (estimate > 0 || (unverified.is_empty() && report.missing_revisions.is_empty()))
-        .then_some(estimate)
+    // Report 0 only if every revision is verified, because a stale page looks readable and can hide
+    // a loss.
+    let has_doubt = !unverified.is_empty() || !report.missing_revisions.is_empty();
+    if estimate == 0 && has_doubt { None } else { Some(estimate) }
 }

@@ -29,7 +29,8 @@ pub(super) fn settle(
         compacted = Span::overlapping(gap).high;
     }
     if table.rows.last().map_or(1, |row| row.main) < report.revision {
-        // etcd then takes its revision from the compaction.
+        // No row has the last revision, so compact there. etcd then takes its revision from the
+        // compaction.
         compacted = report.revision;
     }
     if compacted > report.compacted {

@@ -47,7 +47,7 @@ pub(super) fn drop_implausible(
     let mut claims = BTreeMap::<usize, Claim>::new();
     for (number, verdict) in verdicts.iter_mut().enumerate() {
         let Some(revisions) = suggested_put(replay, &verdict.state) else { continue };
-        // The input says nothing about a put after its last row.
+        // Keep a put after the input's last row, because the input says nothing about it.
         if revisions.high > last_revision {
             continue;
         }
@@ -58,7 +58,7 @@ pub(super) fn drop_implausible(
             lease = sources.table.read(row, |kv| kv.lease)?;
             length = row.length;
         }
-        // The end of a lease deletes its keys.
+        // Withdraw a put whose lease is gone, because the end of a lease deletes its keys.
         let has_expired =
             lease != 0 && !buckets.has_lease(lease) && buckets.are_intact(&[Bucket::Lease]);
         if has_expired || should_be_readable(replay, revisions) {

@@ -42,7 +42,7 @@ pub(super) fn write_snapshot(
     })?;
     let length = file.length()?;
     let image = file.window(length)?;
-    // The disk writes the pages while they are hashed.
+    // Sync on another thread, so that the disk writes the pages while they are hashed.
     let (hash, synced) = std::thread::scope(|scope| {
         let sync =
             std::thread::Builder::new().spawn_scoped(scope, || disk::sync_data(output.file()));

@@ -16,9 +16,10 @@ pub(super) fn of_timeline(timeline: &Timeline<'_>, report: &mut SalvageReport) {
     let sources = replay.journal.sources;
     let findings = &replay.findings;
     for tree in timeline.misplaced_trees.iter().map(|tree| &sources.trees[*tree]) {
-        // The root of an old commit can name pages that were reused since.
+        // Two contradictions are harmless, and get only a note. First, the root of an old commit
+        // can name pages that were reused since.
         let is_reused = replay.checksummed && !tree.is_intact;
-        // A purged WAL can hide a restore, which restarts the indexes.
+        // Second, a purged WAL can hide a restore, which restarts the indexes.
         let is_old_base = tree.file > 0 && tree.index.is_some_and(|at| !sources.reaches(at));
         let text = format!(
             "{} claims revision {} at WAL entry {}, which contradicts the other sources, so that \
@@ -140,15 +141,17 @@ pub(super) fn of_bases(
             ),
             None => (weight, format!("{name} {text} may be from another history{usage}")),
         };
-        let is_taken = |row: &Row| Some(row.file) == base.file && row.status != Status::Confirmed;
-        let is_unused =
-            base.file.is_none() || (is_whole && !sources.table.rows.iter().any(is_taken));
+        let is_unconfirmed_base_row =
+            |row: &Row| Some(row.file) == base.file && row.status != Status::Confirmed;
+        let is_unused = base.file.is_none()
+            || (is_whole && !sources.table.rows.iter().any(is_unconfirmed_base_row));
         if is_unused && !is_newer {
             report.notes.push(text);
             continue;
         }
         report.add_problem(weight, text);
-        // The base may have replaced writes of the input, or hold writes that were left out.
+        // Give no estimate, because the base may have replaced writes of the input, or hold writes
+        // that were left out.
         report.estimated_lost_keys = None;
         if base.has_wanted {
             report.base_with_revision = Some(base.path.clone());
@@ -191,7 +194,8 @@ pub(super) fn of_unconfirmed(
             "the database is damaged"
         };
         let mut text = format!("{cause}, and no checksum covers all of the result");
-        // If only the end of the WAL is in doubt, an older backup cannot help.
+        // Ask for a base only if no checksummed source reaches the start of the WAL. If only the
+        // end of the WAL is in doubt, an older backup cannot help.
         report.needs_base = !sources.logs.starts_empty()
             && !sources.trees.iter().any(|tree| tree.checksummed && sources.logs.continues(tree));
         if report.needs_base

@@ -71,11 +71,11 @@ pub(crate) fn infer_auth_flag(buckets: &mut Buckets, logs: &[WalIndex]) -> Resul
 /// Gives the root user the root role, and creates the user if it is missing. Returns the user.
 pub(in crate::recovery) fn ensure_root(buckets: &mut Buckets) -> User {
     let found = buckets.users().into_iter().find(|user| user.name == ROOT);
-    // No password matches an empty hash.
+    // A recreated root cannot log in, because no password matches its empty hash.
     let mut root = found.unwrap_or_else(|| User { name: ROOT.into(), ..User::default() });
     if !root.roles.iter().any(|role| role == ROOT) {
         root.roles.push(ROOT.to_owned());
-        // etcd finds a role by binary search.
+        // Sort the roles, because etcd finds a role by binary search.
         root.roles.sort();
     }
     buckets.set(Bucket::AuthUsers, ROOT.as_bytes(), root.encode_to_vec());
@@ -109,8 +109,8 @@ pub(super) fn repair_auth(
         );
     }
     if buckets.auth_enabled() && buckets.auth_revision() < 2 {
-        // etcd rejects every request at auth revision 0. At revision 1, a later salvage would
-        // take the cluster for one that never had a user.
+        // Raise the auth revision to 2. etcd rejects every request at auth revision 0. At revision
+        // 1, a later salvage would take the cluster for one that never had a user.
         buckets.set(Bucket::Auth, keys::AUTH_REVISION, 2_u64.to_be_bytes());
     }
     for mut user in buckets.users() {

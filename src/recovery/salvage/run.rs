@@ -109,8 +109,8 @@ pub(in crate::recovery) fn salvage_with(
     {
         return Ok(report);
     }
-    // A tree can mix pages from several commits. If the WAL contradicts it, its rows may still agree
-    // without it. If they do not, the tree was not the reason.
+    // Try again without the damaged trees, and then without any tree, because a tree can mix pages
+    // from several commits. If the rows still contradict the WAL, the tree was not the reason.
     for (distrust, accept) in [
         (DatabaseDistrust::Damaged, Accept::If(&is_undisputed)),
         (DatabaseDistrust::All, Accept::If(&is_exact)),
@@ -135,7 +135,7 @@ fn is_whole(found: &Timeline<'_>, options: &SalvageOptions) -> bool {
 
 /// Returns whether nothing suggests that a reading without some tree would be better.
 fn is_settled(found: &Timeline<'_>, options: &SalvageOptions) -> bool {
-    // A damaged tree can be the only source of an earlier revision.
+    // Keep a damaged tree for `--to-rev`, because it can be the only source of an earlier revision.
     let can_drop_tree = found.has_reused_pages() && options.to_revision.is_none();
     !found.doubts_damaged_trees && !found.may_waste_a_backup() && !can_drop_tree
 }
@@ -218,7 +218,8 @@ fn salvage_sources(
         [Bucket::Lease, Bucket::AuthUsers, Bucket::AuthRoles]
             .map(|bucket| buckets.get(bucket).len());
     report.auth_enabled = buckets.auth_enabled();
-    // A client that resumes its watch would never learn that its cached keys differ.
+    // Ask for a revision bump if the keys may differ. Otherwise, a client that resumes its watch
+    // would never learn that its cached keys differ.
     report.needs_bump |= report.may_differ();
     output::write_snapshot(&sources.table, &buckets, out)?;
     Ok(Some(report))

@@ -81,7 +81,8 @@ pub(super) fn name_keys(
             StateOrigin::Row(row) => (table.rows[row].main, Some(&table.rows[row])),
             StateOrigin::Write(write) => (replay.revision_of(&replay.writes[write]), None),
         };
-        // Neither the newest tree nor the WAL shows that the key survived the revisions after its put.
+        // The key may be outdated if neither the newest tree nor the WAL shows that it survived the
+        // revisions after its put.
         let is_in_newest_tree = row.is_some_and(|row| row.trees & newest != 0);
         let may_be_outdated = state.exists
             && !state.is_proven
@@ -92,7 +93,8 @@ pub(super) fn name_keys(
             // Some evidence points at this very key.
             if state.exists { &mut report.uncertain_keys } else { &mut report.missing_keys }
         } else if may_be_outdated {
-            // The WAL would show the deletion of a row in a page that was freed recently.
+            // A row from a recently freed page is only unconfirmed, because the WAL would show its
+            // deletion.
             let is_orphan = row.is_some_and(|row| row.source == RowSource::OrphanPage);
             if is_orphan && free_pages_are_recent {
                 &mut report.unconfirmed_keys
@@ -189,7 +191,8 @@ fn name_differing_rows(
     for (write, row) in &findings.replaced {
         let key = replay.journal.keys.name(replay.writes[*write].key);
         report.corrected_keys.add(key, table.rows[*row].main);
-        // The replay of compacted revisions starts from a state that no database has.
+        // Mark the key as uncertain too if its revision is compacted. The replay of compacted
+        // revisions starts from a state that no database has.
         if !replay.checksummed && table.rows[*row].main <= replay.compacted {
             report.uncertain_keys.add(key, table.rows[*row].main);
         }
@@ -204,11 +207,15 @@ fn name_differing_rows(
     }
     for (kept, dropped) in &sources.conflicts {
         let number = table.rows.partition_point(|row| row.revision() < kept.revision());
-        let is_settled = findings.confirmed[number]
+        let is_conflict_resolved = findings.confirmed[number]
             || findings.overruled.contains(&number)
             || !dropped.is_evidence()
             || table.has_zeroed_sectors(dropped)?;
-        let list = if is_settled { &mut report.corrected_keys } else { &mut report.uncertain_keys };
+        let list = if is_conflict_resolved {
+            &mut report.corrected_keys
+        } else {
+            &mut report.uncertain_keys
+        };
         for row in [kept, dropped] {
             table.read(row, |kv| list.add(kv.key, row.main))?;
         }
@@ -226,7 +233,8 @@ fn free_pages_are_recent(replay: &TimelineReplay<'_>) -> Result<bool, Error> {
     let start = replay.unlogged_revisions().map(|span| span.high).max().unwrap_or(UNBOUNDED);
     let mut older = HashSet::new();
     for row in sources.free_rows.iter().filter(|row| row.main <= start) {
-        // The WAL does not name the keys that a lease took with it.
+        // Skip the keys with a lease, because the WAL does not name the keys that the end of a
+        // lease deletes.
         sources.table.read(row, |kv| {
             if kv.lease == 0 {
                 older.insert(kv.key.to_vec());

@@ -146,7 +146,8 @@ pub(super) struct Findings {
 
 impl Findings {
     pub(super) fn of(input: RecoveryInput<'_>, usage: InputUsage) -> Result<Self, VerifyError> {
-        // A reader compares only a small input, and its size is not known yet.
+        // Skip the match with the WAL for a reader. It compares only a small input, and the size is
+        // not known yet.
         let depth = if usage == InputUsage::Read { Depth::WithoutReplay } else { Depth::MatchOnly };
         let mut found = assess(input, Some(As::Database), depth)?;
         let lacks_writes =
@@ -183,8 +184,9 @@ fn needs_comparison(found: &Examination, usage: InputUsage) -> bool {
         return false;
     };
     let mut damage = found.report.findings.iter().filter(|it| it.severity == Severity::Damaged);
-    let is_settled = damage.any(|finding| match &finding.cause {
-        // The WAL can show that a client wrote the zeros.
+    let has_proven_loss = damage.any(|finding| match &finding.cause {
+        // Zeroed values need the comparison, because the WAL can show that a client wrote the
+        // zeros.
         FindingCause::ZeroedValue(_) => false,
         // A broken or foreign WAL proves nothing about the rows.
         FindingCause::IndexBelowSnapshot => usage == InputUsage::Defragment,
@@ -193,7 +195,7 @@ fn needs_comparison(found: &Examination, usage: InputUsage) -> bool {
     });
     let is_cheap = database.revisions.max(log.records) <= MAX_COMPARED;
     let is_suspect = found.report.verdict() == Severity::Damaged;
-    !is_settled && !found.matches_wal && (usage != InputUsage::Read || is_cheap || is_suspect)
+    !has_proven_loss && !found.matches_wal && (usage != InputUsage::Read || is_cheap || is_suspect)
 }
 
 /// Returns whether a finding can affect the keys and leases, or the users that `usage` needs.
@@ -300,7 +302,7 @@ fn warnings(mut findings: Vec<&Finding>, usage: InputUsage) -> Vec<String> {
         Severity::Unread => locate(finding),
         _ => format!("the input has damage that does not {effect}: {}", locate(finding)),
     };
-    // A doubt matters more than harmless damage.
+    // List the doubts first, because they matter more than harmless damage.
     findings.sort_by_key(|finding| finding.severity);
     findings.iter().take(MAX_LISTED).map(describe).chain(describe_rest(findings.len())).collect()
 }

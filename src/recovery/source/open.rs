@@ -201,7 +201,8 @@ impl CheckedInput {
                 return Ok(self.accept(input.path, vec![Loss::of_replay(&error)], checks)?);
             }
         };
-        // The checks have reported the corruption of a stopped member.
+        // Treat corruption that the replay finds as a loss. For a stopped member, the checks have
+        // already reported it.
         if let Some(corruption) = &replayed.corruption
             && checks.accept != AcceptedLosses::Everything
         {
@@ -269,10 +270,11 @@ pub(crate) fn open(
 ) -> Result<CheckedInput, CheckedInputError> {
     let mut source = check(input, checks)?;
     // A replay builds the index of all keys, which a reader of an up-to-date file does not need.
-    let is_needed = checks.replay.unwrap_or(source.is_behind_wal || checks.is_rescue());
-    // A replay would create a missing bucket, and so turn the input into an empty store.
+    let needs_replay = checks.replay.unwrap_or(source.is_behind_wal || checks.is_rescue());
+    // Skip the replay if bucket `key` is missing. A replay would create it, and so turn the input
+    // into an empty store.
     if let Some(member) = source.member.clone()
-        && is_needed
+        && needs_replay
         && !inspect::lacks_key_bucket(&source.file)
     {
         source.replay_wal(RecoveryInput { path: &member, ..input }, checks)?;
@@ -386,7 +388,8 @@ fn find_losses(
     if !checks.is_rescue() || input.path.is_dir() {
         return Ok(found);
     }
-    // A WAL that may lack its end still adds to the file.
+    // Only warn about a WAL that may lack its end, because it still adds writes to the database
+    // file.
     let doubts = found.losses.extract_if(.., |loss| loss.kind == LossKind::WalEnd);
     found.warnings.extend(doubts.map(|loss| loss.text));
     let Some(first) = found.losses.first() else { return Ok(found) };

@@ -30,7 +30,8 @@ pub(crate) fn replay(input: RecoveryInput<'_>, end: ReplayEnd) -> Result<Replaye
     loop {
         let copy = inspect::consistent_copy(&file, opening)?;
         match store::replay_onto(&directory, Some(copy.into()), options, end) {
-            // The server may have been writing a record, or adding or purging a segment.
+            // Try again, because the server may have been writing a record, or adding or purging a
+            // segment.
             Err(_) if attempt < LIVE_ATTEMPTS => attempt += 1,
             replayed => return Ok(replayed?),
         }

@@ -141,7 +141,8 @@ impl<'i> CombinedSources<'i> {
     ) -> Result<(), Error> {
         let bases = opened.into_iter().map(|base| Base::read(base, distrust));
         let mut waiting = bases.collect::<Result<Vec<_>, _>>()?;
-        // The result must not depend on the order of the arguments.
+        // Sort the bases by their content, so that the result does not depend on the order of the
+        // arguments.
         waiting.sort_by_key(|base| {
             let content = (base.revision(), base.index(), base.table.rows.len());
             (base.logs.all.is_empty(), content, base.path)
@@ -310,7 +311,8 @@ impl<'i> CombinedSources<'i> {
         let stored = tree.index.unwrap_or(0);
         let buckets = &mut tree.buckets;
         let known = buckets.auth_revision();
-        // An alarm would have rejected the put that placed the backup.
+        // Start without alarms, because an alarm would have rejected the put that placed the
+        // backup.
         buckets.get_mut(Bucket::Alarm).clear();
         self.logs.each_request(stored.min(index) + 1..=stored.max(index), |_, request| {
             if AuthChange::is_in(request)

@@ -51,7 +51,8 @@ impl Logs {
             Ok(())
         })?;
         other.each_entry(range, |entry| {
-            // Each member writes the entries of term 1 itself, from its own flags.
+            // Skip the entries of term 1, because each member writes them itself, from its own
+            // flags.
             if let (Ok(count), Some(own), 2..) = (result, own.get(&entry.index), entry.term) {
                 result = if *own == digest(entry) { Ok(count + 1) } else { Err(entry.index) };
             }

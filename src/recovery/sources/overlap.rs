@@ -40,7 +40,7 @@ pub(super) fn merge(
     rows.truncate(added);
     rows::merge(&mut table.rows, rows);
 
-    // One side may also have changed a key that the other side shows unchanged.
+    // Also find the keys that one side has changed, and that the other side shows unchanged.
     let is_denied = |row: &Row, trees: u32| {
         let lacking = match (row.trees & base, row.trees & !base) {
             (0, 1..) => base,

@@ -126,7 +126,7 @@ fn find_fork(
     if !wal_goes_on || !can_rewind {
         return None;
     }
-    // A match by chance would discard good writes.
+    // Rewind only after a certain match, because a match by chance would discard good writes.
     if !trace.is_certain {
         #[cfg(test)]
         cov_mark::hit!(uncertain_put_could_rewind_the_base);
@@ -208,7 +208,8 @@ fn compare_rows(
             && !input.has_zeroed_sectors(copy)?
             && !base.has_zeroed_sectors(row)?
         {
-            // One row of the same length may just have overwritten bytes.
+            // Do not take one differing row of the same length for another history. It may just
+            // have overwritten bytes.
             diverges |= first.is_some() || copy.length != row.length;
             proven = proven.min(row.main - 1);
             first = first.or(Some(row.main));

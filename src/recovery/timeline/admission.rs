@@ -125,7 +125,8 @@ pub(super) fn evaluate(journal: &Journal<'_>, scratch: &Path) -> Result<Admissio
     walker.close_store()?;
     let mut result = walker.result;
     result.gates.push(Belief::TRUE);
-    // The lost end of the WAL may have enabled auth, and only a current tree would show that.
+    // Mark the auth data as damaged if the WAL has lost its end and no current tree has that data.
+    // The lost entries may have enabled auth.
     let is_outdated = sources.is_open_ended && sources.buckets.auth_is_damaged();
     if !walker.auth.known || is_outdated {
         result.buckets.damaged.insert(Bucket::Auth);
@@ -315,16 +316,19 @@ impl Walker<'_, '_> {
         let replayed = &self.result.buckets;
         let mut differences = Vec::new();
         if is_comparable && !any_in(&self.auth.changes, point.position..point.reach) {
-            // etcd 3.4 salts a password when it applies the entry, so hashes may differ.
+            // Compare users without their password hashes. etcd 3.4 salts a password when it
+            // applies the entry, so those may differ.
             let users = |buckets: &Buckets| -> Vec<_> {
                 buckets.users().into_iter().map(|user| (user.name, user.roles)).collect()
             };
-            // Permissions with the same start key can differ in order and in number.
+            // Compare roles by their access to each range, because permissions with the same start
+            // key can differ in order and in number.
             let roles = |buckets: &Buckets| -> Vec<_> {
                 let access = |role: Role| (role.name, access_by_range(&role.key_permission));
                 buckets.roles().into_iter().map(access).collect()
             };
-            // A replay can count auth revisions differently, but a backup has the real number.
+            // Compare the auth revision only if a backup has supplied it, because a replay can
+            // count differently.
             let mut earlier =
                 self.journal.checkpoints.iter().take_while(|other| other.number != point.number);
             let is_backed_up = earlier.any(|backup| {
@@ -341,9 +345,11 @@ impl Walker<'_, '_> {
             ];
             differences.extend(checks.into_iter().filter(|check| check.1).map(|check| check.0));
         }
-        // A damaged file may also have a changed password hash, which no comparison finds.
+        // Keep the replayed auth data if it is checksummed and the tree is suspect. A damaged file
+        // may also have a changed password hash, which no comparison finds.
         let is_suspect = !differences.is_empty() || self.journal.sources.damaged;
-        if point.tree.checksummed || !(is_suspect && self.checksummed) {
+        let keeps_replayed = !point.tree.checksummed && is_suspect && self.checksummed;
+        if !keeps_replayed {
             self.result.buckets.copy_from(stored, &AUTH);
         }
         self.checksummed |= point.tree.checksummed;
@@ -353,9 +359,9 @@ impl Walker<'_, '_> {
 
     fn gate(&mut self, entry: &Entry<'_>) -> Result<Belief, Error> {
         let position = self.position();
-        let is_known = self.auth.known && self.alarms.known;
+        let are_rules_known = self.auth.known && self.alarms.known;
         let replayer = &self.store()?.replayer;
-        if is_known && !replayer.auth().enabled() && !replayer.has_alarms() {
+        if are_rules_known && !replayer.auth().enabled() && !replayer.has_alarms() {
             return Ok(Belief::TRUE);
         }
         let Some(request) = entry.request() else { return Ok(Belief::FALSE) };

@@ -99,7 +99,8 @@ impl Journal<'_> {
         if bounds.at.iter().all(|revision| revision.exact().is_some()) {
             return;
         }
-        // Each row would otherwise search past the same failed requests.
+        // Index only the steps that can have written. Each row would otherwise search past the same
+        // failed requests.
         let index = PatternIndex::new(&self.steps, |step| bounds.adds[step].high > 0);
         for (position, revision) in self.raise(&index, bounds, anchors) {
             bounds.restrict(position, Span::at_most(revision - 1));

@@ -158,9 +158,9 @@ impl Leases {
         };
         let all_agree = self.states.keys().chain(stored.keys()).all(agrees);
         if all_agree || !keep_own {
-            let is_kept = |id: &i64| self.is_complete && may_be_ahead(*id);
-            stored.retain(|id, _| !is_kept(id));
-            stored.extend(self.states.drain().filter(|(id, _)| is_kept(id)));
+            let keeps_replayed_state = |id: &i64| self.is_complete && may_be_ahead(*id);
+            stored.retain(|id, _| !keeps_replayed_state(id));
+            stored.extend(self.states.drain().filter(|(id, _)| keeps_replayed_state(id)));
             self.states = stored;
             self.is_complete = true;
         }

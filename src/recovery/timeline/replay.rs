@@ -243,8 +243,8 @@ impl<'j> TimelineReplay<'j> {
             Action::Gap(entries) => {
                 self.cross_gap(step);
                 // Most entries are successful writes. That says nothing about the WAL's start.
-                let is_inside = self.now.high < UNBOUNDED && *entries < UNBOUNDED;
-                return Ok(self.revision() + if is_inside { *entries } else { 0 });
+                let is_bounded_gap = self.now.high < UNBOUNDED && *entries < UNBOUNDED;
+                return Ok(self.revision() + if is_bounded_gap { *entries } else { 0 });
             }
             Action::Write(op) => {
                 self.admit_rows()?;
@@ -336,7 +336,9 @@ impl<'j> TimelineReplay<'j> {
                 if differs && is_comparable {
                     self.findings.buckets.insert("the compacted revision");
                 }
-                if !((differs && keep_own) || (may_be_ahead && self.compacted_is_known)) {
+                let keeps_replayed =
+                    (differs && keep_own) || (may_be_ahead && self.compacted_is_known);
+                if !keeps_replayed {
                     self.compacted = stored.compacted();
                     self.compacted_is_known = true;
                 }

@@ -80,7 +80,8 @@ pub(in crate::recovery) fn solve<'j>(journal: &'j Journal<'j>) -> Result<Timelin
         if !findings.disputed_rows.is_empty() {
             cov_mark::hit!(row_is_disputed_under_wrong_estimates);
         }
-        // The second pass proves less, so it may miss a row that the first one disputed.
+        // Keep the rows that the first pass disputed, because the second pass proves less and may
+        // miss them.
         timeline.replay.findings.disputed_rows.extend(findings.disputed_rows);
         journal.find_unexplained(&mut timeline.replay);
     }
@@ -137,7 +138,7 @@ impl Journal<'_> {
                 return Ok(self.build_timeline(replay, misplaced, skipped));
             }
         }
-        // The rows may go on after the WAL has ended.
+        // Try an open end, because the rows may go on after the WAL has ended.
         let (bounds, misplaced) = self.initial_bounds(&|_| false, Open { start: false, end: true });
         if self.sources.damaged {
             let replay = self.converge(bounds, Settings::default(), Anchors::Strong)?;
@@ -244,7 +245,8 @@ impl Journal<'_> {
                 return Ok(self.build_timeline(replay, misplaced, reported));
             }
             for &step in &replay.findings.disputed_steps {
-                // The mistake can be in any step since the last revision that the rows fix.
+                // Distrust every step back to the last revision that the rows fix, because the
+                // mistake can be in any of them.
                 for earlier in (0..=step).rev() {
                     if !reported.insert(earlier) || bounds.at[earlier].exact().is_some() {
                         break;
@@ -275,6 +277,7 @@ impl Journal<'_> {
             return self.initial_bounds(ignored, Open { end: true, ..open });
         }
         let mut points: Vec<_> = self.checkpoints.iter().filter(|point| !ignored(point)).collect();
+        // Apply the checksummed trees first, so that they win a contradiction.
         points.sort_by_key(|point| (!point.tree.checksummed, point.number));
         for point in points {
             if !bounds.restrict(point.position, point.tree.revision) {
@@ -329,8 +332,8 @@ impl Journal<'_> {
     fn find_unexplained(&self, replay: &mut TimelineReplay<'_>) {
         let findings = &mut replay.findings;
         for (number, row) in self.sources.table.rows.iter().enumerate() {
-            let is_settled = findings.confirmed[number] || findings.overruled.contains(&number);
-            if !is_settled && row.is_evidence() && self.is_unexplained(number, &replay.bounds) {
+            let is_row_decided = findings.confirmed[number] || findings.overruled.contains(&number);
+            if !is_row_decided && row.is_evidence() && self.is_unexplained(number, &replay.bounds) {
                 findings.disputed_rows.insert(number);
             }
         }
@@ -368,7 +371,8 @@ fn agrees(replay: &TimelineReplay<'_>) -> bool {
     let findings = &replay.findings;
     let rows = &replay.journal.sources.table.rows;
     let overruled = findings.overruled.iter().filter(|row| rows[**row].is_evidence()).count();
-    // Damage is local. Many differences mean that the WAL describes another history.
+    // Allow only a few differences, because damage is local. Many mean that the WAL describes
+    // another history.
     findings.rewritten <= MAX_REWRITTEN_ROWS
         && overruled <= 1 + findings.confirmed.iter().filter(|is| **is).count()
         && findings.disputed_steps.is_empty()

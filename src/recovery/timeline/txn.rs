@@ -73,7 +73,8 @@ impl TimelineReplay<'_> {
         }
         let first = self.writes.len();
         let mut is_whole = true;
-        // If the step wrote and has one operation on one key, that key existed.
+        // If the step wrote and this is its only operation, a delete of one key proves that the key
+        // existed.
         let is_only = adds.low > 0 && leaves.len() == 1;
         for leaf in &leaves {
             let runs = accepted.and(leaf.reached);
@@ -125,7 +126,7 @@ impl TimelineReplay<'_> {
                     holds = holds.and(self.holds(step, compare)?.doubted(distrust));
                 }
                 for (ops, taken) in [(&txn.success, holds), (&txn.failure, holds.not())] {
-                    // The address of a list of operations identifies it.
+                    // Use the address of the list of operations as the ID of an unproven branch.
                     let branch = if taken.is_proven() { branch } else { ops.as_ptr().addr() };
                     for op in ops {
                         self.choose(step, op, (reached.and(taken), branch), distrust, leaves)?;
@@ -356,13 +357,13 @@ impl TimelineReplay<'_> {
         let is_input = state.exists
             && matches!(state.origin, StateOrigin::Row(row) if rows[row].file == 0 && !is_outdated(&rows[row]));
         // The WAL alone would give a likely put, so neither a base nor a missing row may undo it.
-        let is_kept =
+        let keeps_stored_row =
             if record.is_some() { is_input } else { matches!(state.origin, StateOrigin::Row(_)) };
         let is_protected = match runs.doubt {
             Doubt::None | Doubt::Rules => false,
-            Doubt::Key(other) => is_kept && other != key,
+            Doubt::Key(other) => keeps_stored_row && other != key,
             Doubt::LostWrite => is_input,
-            Doubt::Unknown => is_kept,
+            Doubt::Unknown => keeps_stored_row,
         };
         let outcome = if runs == Belief::TRUE {
             WriteCertainty::Proven

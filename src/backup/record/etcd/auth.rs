@@ -17,7 +17,7 @@ impl EtcdMember {
     pub(super) async fn auth_revision(&self) -> Result<Vec<u8>, Error> {
         let status = match self.client.auth_status().await {
             Err(client::Error::ClusterTooOld { .. }) => return self.hash_accounts().await,
-            // A proxy can lead to members of both versions.
+            // Fall back here too, because a proxy can lead to members of both versions.
             Err(error) if error.code() == Code::Unimplemented => return self.hash_accounts().await,
             result => result?,
         };

@@ -96,7 +96,8 @@ impl<'a, C: Cluster> ChangeReceiver<'a, C> {
         let result = loop {
             let started = Instant::now();
             let Err(error) = self.follow().await else { break Ok(()) };
-            // If the cluster is gone for good, this is the only copy of its last writes.
+            // Pass on what was received. If the cluster is gone for good, this is the only copy of
+            // its last writes.
             self.pass_on_remainder();
             recorder.status.set_watch(Err(&error));
             let is_final = matches!(error, Error::Compacted(_)) || rejects_user(&error);
@@ -247,7 +248,8 @@ impl<'a, C: Cluster> ChangeReceiver<'a, C> {
         self.received = Instant::now();
         let is_trickle = self.batch.rows.len() - size < 64 << 10 && self.batch.lag() == 0;
         if self.responses > BUSY_RESPONSES && is_trickle && !self.recorder.is_downloading() {
-            // A wakeup costs more than an event. An async sleep would still wake for each packet.
+            // Block briefly to let events accumulate. A wakeup costs more than an event. An async
+            // sleep would still wake for each packet.
             std::thread::sleep(COALESCE);
         }
         next.transpose().map(drop)
@@ -277,7 +279,8 @@ impl<'a, C: Cluster> ChangeReceiver<'a, C> {
         if self.probed.elapsed() >= PROBE_INTERVAL.min(self.recorder.settings.interval) {
             self.probe(false).await?;
         }
-        // A member that was forced into a cluster of its own keeps its data and its cluster ID.
+        // Compare the endpoints regularly. A member that was forced into a cluster of its own keeps
+        // its data and its cluster ID.
         let can_be_outvoted = self.cluster.endpoints().len() > 2;
         if can_be_outvoted && self.voting.is_empty() && self.voted.elapsed() >= VOTE_INTERVAL {
             let cluster = self.cluster.clone();
@@ -294,7 +297,8 @@ impl<'a, C: Cluster> ChangeReceiver<'a, C> {
     /// Records the cluster's current revision, and returns it.
     async fn probe(&mut self, catch_up: bool) -> Result<i64, Error> {
         let revision = self.member.revision().await?;
-        // A proxy can hide a replaced server behind one connection.
+        // Check the revision at each probe, because a proxy can hide a replaced server behind one
+        // connection.
         if revision < self.batch.revision - 1 {
             return Err(self.member.error("the revision went backwards"));
         }

@@ -1,4 +1,6 @@
-//! Finds a member that can continue the spool, without asking the storage.
+//! Finds a member that continues the changes received so far, after a lost connection.
+//!
+//! The search does not read the backup's storage, so it also works while that is down.
 
 use crate::backup::Error;
 use crate::backup::format::State;
@@ -23,9 +25,13 @@ pub(super) async fn search<C: Cluster>(
     end: &State,
 ) -> Search<C::Member> {
     let mut vote = cluster.vote().await;
-    // Members take turns, because one can fail alone.
-    let current = vote.count(Standing::Current);
-    vote.endpoints[..current].sort_by_key(|(it, _)| (**it <= *previous.endpoint(), it.clone()));
+    // The `Current` endpoints come first. Try them in turn, starting after the previous endpoint,
+    // because that member may have failed alone.
+    let current_count = vote.count(Standing::Current);
+    vote.endpoints[..current_count].sort_by_key(|(endpoint, _)| {
+        let has_had_turn = **endpoint <= *previous.endpoint();
+        (has_had_turn, endpoint.clone())
+    });
     let mut refusal = None;
     let mut failure = vote.failure.take();
     for (endpoint, _) in vote.endpoints.iter().filter(|(_, it)| *it != Standing::Silent) {
@@ -35,9 +41,13 @@ pub(super) async fn search<C: Cluster>(
             Err(error) => failure = failure.or(Some(error)),
         }
     }
-    match refusal.or_else(|| failure.take_if(|error| rejects_user(error))) {
-        Some(error) => Search::Refused(error),
-        None => Search::Unreachable(failure.unwrap_or(Error::Member("no member responds".into()))),
+    if let Some(error) = refusal {
+        return Search::Refused(error);
+    }
+    match failure {
+        Some(error) if rejects_user(&error) => Search::Refused(error),
+        Some(error) => Search::Unreachable(error),
+        None => Search::Unreachable(Error::Member("no member responds".into())),
     }
 }
 

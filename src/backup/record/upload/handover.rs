@@ -40,7 +40,7 @@ pub(in crate::backup::record) async fn hand_over<M: MemberConnection>(
     loop {
         wait_for_rival(recorder, link.received.get()).await?;
         match recorder.retry(async || store_missing(recorder, link, own).await).await {
-            // The other writer has added a file to the same chain.
+            // Try again, because the other writer has added a file to the same chain.
             Err(Error::Conflict) => sleep(POLL_INTERVAL).await,
             result => return result,
         }

@@ -128,11 +128,13 @@ pub(in crate::backup::record) async fn begin<C: Cluster>(
                     chain.add(recorder, (*part).clone()).await
                 };
                 recorder.retry(add).await?;
-                // A restart would still lose these revisions.
+                // Do not count these revisions as stored yet, because a restart would still lose
+                // them.
                 link.release(start);
             }
             None if !is_flushed && link.is_connected() => link.wake_uploader.notified().await,
-            // The chain is finished without its member too. It may be the only copy of the cluster.
+            // Finish the chain even if its member is gone, because it may be the only copy of the
+            // cluster.
             _ => break,
         }
     }

@@ -158,11 +158,12 @@ impl<'a, C: Cluster> Uploader<'a, C> {
     /// Fails unless the receiver's new member continues the chain.
     async fn accept(&mut self, member: C::Member, evidence: &Evidence) -> Result<(), Error> {
         let Self { recorder, link, .. } = *self;
-        // The old member's snapshot can have later revisions than the evidence covers.
+        // Abandon a running rotation, because the old member's snapshot can have later revisions
+        // than the evidence covers.
         if !std::mem::take(&mut self.rotation).is_idle() {
             recorder.schedule.borrow_mut().failed();
         }
-        // If a standby has taken over in the meantime, a replay would be wasted.
+        // Check first that no standby has taken over in the meantime, which would waste the replay.
         recorder.retry(async || recorder.check_newest(&self.head, true).await).await?;
         recorder.check_evidence(&self.head, &member, evidence).await?;
         self.member = member;
@@ -207,7 +208,8 @@ impl<'a, C: Cluster> Uploader<'a, C> {
             return Ok(false);
         }
         let has_changed = self.member.auth_fingerprint().await? != origin.auth;
-        // On etcd 3.4, the check takes one request per user and role.
+        // Spend at most a tenth of the time on this check. On etcd 3.4, the check takes one request
+        // per user and role.
         self.auth_due = started + 10 * started.elapsed();
         Ok(has_changed)
     }
@@ -248,7 +250,7 @@ impl<'a, C: Cluster> Uploader<'a, C> {
             return;
         }
         self.gap_reviewed = Instant::now();
-        // The upload that follows reports a failure of the storage.
+        // Ignore a failure of the storage here, because the upload that follows reports it.
         if let Ok(backup) = self.recorder.request(BackupCatalog::load_newest).await
             && let [previous, own] = &backup.chains[..]
             && own.name == origin.name

@@ -94,7 +94,8 @@ impl Rejection {
         if code == "AccessDenied" {
             return ErrorKind::PermissionDenied;
         }
-        // The token file is renewed by another process, and a metadata service can be starting.
+        // Treat a failed request for credentials as temporary. The token file is renewed by another
+        // process, and a metadata service can be starting.
         if is_temporary || self.credentials == Credentials::Requested {
             return ErrorKind::Other;
         }
@@ -208,7 +209,8 @@ pub(super) fn to_io(error: object_store::Error) -> io::Error {
     if let Some(error) = causes().find_map(|cause| cause.downcast_ref::<rustls::Error>()) {
         let problem = tls::describe(error, "S3 service's");
         return match error {
-            // The service can get a new certificate, and a wrong clock can be corrected.
+            // Treat these as temporary. The service can get a new certificate, and a wrong clock
+            // can be corrected.
             rustls::Error::InvalidCertificate(
                 CertificateError::Expired
                 | CertificateError::ExpiredContext { .. }
@@ -222,7 +224,7 @@ pub(super) fn to_io(error: object_store::Error) -> io::Error {
             _ => io::Error::other(tls::describe(error, "S3 service")),
         };
     }
-    // The outer errors can contain a URL with a token.
+    // Keep only the innermost cause, because the outer errors can contain a URL with a token.
     io::Error::other(causes().last().map(ToString::to_string).unwrap_or_default())
 }
 

@@ -48,7 +48,7 @@ pub(super) fn settings(bucket: &str, environment: &StorageEnvironment) -> Result
             return Err(Error::invalid(format!("{name} must have the form https://HOST[:PORT]")));
         }
     }
-    // Without an endpoint, the region is part of the host name.
+    // Validate the region if there is no endpoint, because it is then part of the host name.
     if ENDPOINTS.iter().find_map(get).is_none() {
         for (name, region) in REGIONS.iter().filter_map(get) {
             if !region.bytes().all(|byte| byte.is_ascii_alphanumeric() || byte == b'-') {
@@ -58,7 +58,8 @@ pub(super) fn settings(bucket: &str, environment: &StorageEnvironment) -> Result
             }
         }
     }
-    // The client would ignore the key and store the data without it.
+    // Reject an encryption key without its mode. The client would ignore the key and store the data
+    // without it.
     for (key, mode) in [(KMS_KEY, "aws:kms"), (CUSTOMER_KEY, "sse-c")] {
         if get(&key).is_some() && !get(&ENCRYPTION).is_some_and(|(_, set)| set.starts_with(mode)) {
             return Err(Error::invalid(format!("{key} needs {ENCRYPTION}={mode}")));

@@ -72,7 +72,8 @@ impl S3 {
             Err(error) if Rejection::of(&error).is_some_and(is_unclear) => {
                 match self.is_listed(path) {
                     Ok(false) => return Ok(None),
-                    // Another process may have created the object since the first request.
+                    // The listing has the object, so repeat the request. Another process may have
+                    // created the object since the first request.
                     Ok(true) => request(),
                     Err(other) if other.kind() == ErrorKind::Other => Err(other),
                     Err(_) => Err(error),
@@ -195,7 +196,7 @@ impl S3 {
             match (result.map_err(to_io), purpose) {
                 // Some services answer 404 if the object is already gone.
                 (Err(error), Purpose::SingleDeletes) if error.kind() == ErrorKind::NotFound => {}
-                // A listing fails too if the 404 came from a proxy.
+                // Confirm the 404 with a listing, which fails too if the 404 came from a proxy.
                 (Err(error), Purpose::SingleDeletes) if is_bare_not_found(&error) => {
                     self.is_listed(&paths[0])?;
                 }
@@ -236,7 +237,8 @@ impl BackupStore for S3 {
             let options = GetOptions { range: Some((0..1).into()), ..GetOptions::default() };
             match self.runtime.run(self.client(Purpose::Small).get_opts(path, options)) {
                 Ok(object) => Ok(Some(object.meta.size)),
-                // An empty object has no such range, and a service may ignore ranges.
+                // Fall back to a plain request. An empty object has no such range, and a service
+                // may ignore ranges.
                 Err(_) => Ok(self.get(path, Purpose::Transfer)?.map(|(_, size)| size)),
             }
         })
@@ -268,7 +270,8 @@ impl BackupStore for S3 {
             })
         };
         match delete(Purpose::Small) {
-            // Services without DeleteObjects reject it in many ways.
+            // Fall back to single deletes after any permanent error, because services without
+            // DeleteObjects reject it in many ways.
             Err(error) if error.is_permanent() => delete(Purpose::SingleDeletes),
             Err(Error::Io { source, .. }) if is_bare_not_found(&source) => {
                 delete(Purpose::SingleDeletes)

@@ -56,7 +56,8 @@ impl Transport {
             .user_agent(concat!("etcdkit/", env!("CARGO_PKG_VERSION")))
             .connect_timeout(CONNECT_TIMEOUT)
             .http1_only()
-            // A redirect would take the data, the session token and the SSE-C key to another host.
+            // Follow no redirect, because it would take the data, the session token and the SSE-C
+            // key to another host.
             .redirect(reqwest::redirect::Policy::none())
             .build()
             .map_err(|error| Error::invalid(format!("cannot create the S3 client: {error}")))?;
@@ -72,7 +73,8 @@ impl Transport {
         let sending = Duration::from_secs(request.body().content_length() as u64 / MIN_UPLOAD_RATE);
         let limit = if method == Method::GET { GET_TIMEOUT } else { STALL_TIMEOUT + sending };
         let response = within(limit, self.client.execute(request)).await??.map(with_stall_timeout);
-        // A bulk delete and the completion of an upload report errors with the status 200.
+        // Inspect the response to a POST even if it succeeds. A bulk delete and the completion of
+        // an upload report errors with the status 200.
         if response.status().is_success() && method != Method::POST {
             return Ok(response);
         }

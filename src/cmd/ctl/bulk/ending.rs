@@ -84,7 +84,8 @@ impl Ending<'_> {
             Err(failure) => Err(self.failed(failure)),
         };
         match self.interrupt.signal.get() {
-            // A shell loop of deletions stops only if the signal itself ends the process.
+            // Re-raise the signal after a deletion, because a shell loop stops only if the signal
+            // itself ends the process.
             Some(signal) if self.kind == BulkKind::Deletion => {
                 let ended = ended.map_err(|error| Error::reported(error.report(self.session.mode)));
                 terminate_with(signal);
@@ -113,11 +114,12 @@ impl Ending<'_> {
         let has_written =
             self.written.in_doubt_after.is_some() || self.revisions().bounds().is_some();
         if !has_written && !self.is_resumed() {
-            // The outcome of an uncounted range is unknown if the user may not read the revision.
-            let is_known = self.read_at.is_some() || self.tally.total.is_some();
+            // Say how far the run got only if that is known. It is not for an uncounted range, if
+            // the user may not read the revision.
+            let is_outcome_known = self.read_at.is_some() || self.tally.total.is_some();
             let is_interrupted = self.interrupt.signal.get().is_some();
             let mut notes = Vec::new();
-            if is_interrupted && is_known {
+            if is_interrupted && is_outcome_known {
                 notes.push(Diagnostic::lone_note(self.how_far()));
             }
             return failure.followed_by(lines(&notes));
@@ -155,7 +157,8 @@ impl Ending<'_> {
     fn how_to_finish(&self, is_compacted: bool, is_full: bool) -> Vec<String> {
         let start = self.start();
         let resume = format!("run the command again with --keep-after {start}");
-        // After a compaction, that flag would keep the command from creating any key.
+        // Advise dropping `--keep-after`, because after a compaction it would keep the command from
+        // creating any key.
         let restart = "run the command again without --keep-after";
         let with_larger_quota =
             format!("to finish after you raise the quota and disarm the alarm, {resume}");
@@ -250,8 +253,8 @@ impl Ending<'_> {
         if let EarlierRuns::Known(earlier) = self.earlier_runs {
             ranges.extend(earlier.ranges());
         }
-        // A request without a reply may still be applied. An open range is acceptable only if its
-        // undo replaces no value.
+        // Include all later revisions if a deletion got no reply, because it may still be applied.
+        // Such an open range is acceptable only for deletions, whose undo replaces no value.
         if self.kind == BulkKind::Deletion
             && let Some(revision) = self.written.in_doubt_after
         {

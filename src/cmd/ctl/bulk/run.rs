@@ -168,7 +168,8 @@ impl<'a> BulkRun<'a> {
             self.dry_run(plan, Some(revision)).write(self.format, out)?;
             return self.report_skipped(&plan.summary);
         }
-        // A single transaction is atomic, and needs no advice. A killed process cannot print any.
+        // Print how to resume as soon as the plan takes several transactions, because a killed
+        // process cannot print it. A single transaction is atomic, and needs no advice.
         let start = self.args.keep_after.unwrap_or(revision);
         let is_split = Cell::new(false);
         let on_split = || {
@@ -263,7 +264,7 @@ impl<'a> BulkRun<'a> {
         if !failure.is(errors::NO_SPACE) {
             return failure;
         }
-        // The usual repair of a full database is a compaction.
+        // Warn about a compaction, because that is the usual repair of a full database.
         failure.hints(self.kind.before_compaction())
     }
 

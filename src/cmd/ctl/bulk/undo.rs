@@ -31,9 +31,9 @@ impl UndoCommand {
     pub(crate) fn new(selector: &KeySelector, objects: &ObjectArgs, context: &CtlContext) -> Self {
         let mut selection = selection_flags(selector);
         // A selector without an object filter only needs the root.
-        let is_needed =
+        let applies_to_selector =
             |flag: &String| selector.objects().is_set() || flag.starts_with("--k8s-root");
-        selection.extend(objects.quoted_flags().into_iter().filter(is_needed));
+        selection.extend(objects.quoted_flags().into_iter().filter(applies_to_selector));
         Self {
             selection,
             options: context.connection_flags.clone(),

@@ -154,7 +154,7 @@ pub(in crate::cmd::ctl) fn run(args: &BackupArgs, context: &mut CtlContext) -> R
     };
     let recorder =
         BackupRecorder::new(location, &environment(), keyring, settings, Box::<Log>::default())?;
-    // A service retries without a limit.
+    // Only `--once` waits here. A service retries without a limit.
     if args.once {
         session.block_on(session.wait_until_ready())?;
     }
@@ -179,7 +179,7 @@ fn keyring(
         if !keys.identity.is_empty() {
             return Err(Error::usage("--identity alone does not encrypt the backup").hint(hint));
         }
-        // The variable can be meant for commands that read another backup.
+        // Only warn, because the variable can be meant for commands that read another backup.
         if !identities.is_empty() {
             warn(
                 "ETCDKIT_IDENTITY_FILE has no effect without --encrypt-to, so new data is not encrypted",
@@ -201,7 +201,8 @@ async fn record(
     let mut interrupt = listen(SignalKind::interrupt())?;
     let mut terminate = listen(SignalKind::terminate())?;
     let mut request = listen(SignalKind::user_defined1())?;
-    // A supervisor or a log rotation may send SIGHUP, and an exit would discard buffered changes.
+    // Ignore SIGHUP. A supervisor or a log rotation may send it, and an exit would discard buffered
+    // changes.
     let _ignored = if args.once { None } else { Some(listen(SignalKind::hangup())?) };
     let stop = async {
         loop {

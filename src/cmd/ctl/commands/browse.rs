@@ -40,7 +40,8 @@ pub(in crate::cmd::ctl) fn run(args: &BrowseArgs, context: &mut CtlContext) -> R
     let setup = context.configure()?;
     let session = setup.connect(&setup.globals.endpoints)?;
     session.block_on(session.wait_until_ready())?;
-    // In compatibility mode, the session's own client logs its retries over the screen.
+    // Use a new client. In compatibility mode, the session's own client logs its retries over the
+    // screen.
     let client =
         setup.client(&session.client.endpoints())?.wait_for_ready(false).within(session.timeout());
     match session.block_on(check_access(&client, &selector)) {

@@ -106,7 +106,8 @@ fn model(name: &str) -> Result<usize, Error> {
 fn clients(count: usize, context: &mut CtlContext) -> Result<(CtlSession, Vec<Client>), Error> {
     let setup = context.configure()?;
     let session = setup.connect(&setup.globals.endpoints)?;
-    // A check would otherwise count rejected writes for a minute before it reports them.
+    // Fail early if the context is read-only. A check would otherwise count rejected writes for a
+    // minute before it reports them.
     if let Some(by) = setup.read_only.clone() {
         return Err(session.advise(&crate::client::Error::ReadOnly { by, method: "Put" }));
     }

@@ -66,7 +66,7 @@ impl CopyArgs {
         if from == to {
             return Err(Error::usage("the source and the destination are the same"));
         }
-        // An unset variable must not select every key.
+        // Reject an empty prefix, so that an unset variable cannot select every key.
         if self.leading_prefixes.iter().any(|prefix| prefix.is_empty()) {
             return Err(Error::usage("--prefix= must not be empty"));
         }
@@ -136,7 +136,8 @@ fn describe_odd_names(options: CopyOptions<'_>) -> Option<Diagnostic> {
         "only one of the names ends with a slash, so the key {from}{rest} becomes the key {to}{rest}"
     ));
     if !prefix || lacks_separator || from.ends_with('/') {
-        // A whole command would lack the user's other flags, such as `--dry-run`.
+        // Suggest only the arguments, because a whole command would lack the user's other flags,
+        // such as `--dry-run`.
         finding.hints.insert(0, format!("you may have meant the arguments `{arguments}`"));
     }
     Some(finding)
@@ -193,7 +194,8 @@ fn copy(
         if options.to.is_empty() { "the empty prefix".into() } else { to.to_string() };
     let approved = bulk.decide(&format!("{verb} {from} to {destination}"), &plan, ask, findings)?;
     bulk.run(title, &plan, Goal::Copies(options), cluster.revision(), approved, &mut context.out)?;
-    // The source of a skipped key also remains.
+    // Look for leftovers only if no key was skipped, because the source of a skipped key remains
+    // anyway.
     if operation == Operation::Move && !args.bulk.dry_run && plan.summary.skipped() == 0 {
         warn_if_not_empty(options, &from, &session);
     }

@@ -239,7 +239,8 @@ fn explain_failure(error: client::Error, args: &DefragArgs, session: &CtlSession
     if !is_disk_full {
         return failure;
     }
-    // A whole command here would lack the user's connection flags, and could compact another cluster.
+    // Describe the remedy in words. A whole command here would lack the user's connection flags,
+    // and could compact another cluster.
     let remedy = if args.compact {
         "the live keys alone need more room, so enlarge the volume or delete keys"
     } else {

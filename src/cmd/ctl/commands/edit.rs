@@ -124,7 +124,8 @@ fn without_added_newline<'a>(old: &[u8], new: &'a [u8]) -> &'a [u8] {
 
 fn check_text(old: &[u8], new: &[u8], force: bool) -> Result<(), Diagnostic> {
     let parse = serde_json::from_slice::<IgnoredAny>;
-    // A number or a quoted string is valid JSON too, but is more likely plain text.
+    // Count only an object or an array as JSON. A number or a quoted string is valid JSON too, but
+    // is more likely plain text.
     let was_json = matches!(old.trim_ascii_start(), [b'{' | b'[', ..]) && parse(old).is_ok();
     let problem = if new.is_empty() {
         Diagnostic::new("the file is empty").hint("to store an empty value, pass '' to `ekctl put`")

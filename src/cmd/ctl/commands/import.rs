@@ -178,7 +178,8 @@ fn merge(
     session: &CtlSession,
     context: &mut CtlContext,
 ) -> Result<(), Error> {
-    // The selection can be far wider than the file, and than the user's permissions.
+    // Read only the prefixes that cover the file, because the selection can be far wider than the
+    // file, and than the user's permissions.
     let cover = import.cover(&session.client_with_timeout(), &session.runtime);
     let cover = cover.map_err(|error| explain(error, session))?;
     let resumed_at = match args.bulk.keep_after {
@@ -223,7 +224,7 @@ fn merge(
                 Ok(BulkReport::finished("Imported", &summary, None).write(bulk.format, out)?)
             })?;
     } else if bulk.format == SummaryFormat::Text && !args.bulk.values {
-        // Scripts expect only the summary line on stdout.
+        // List the changes on stderr, because scripts expect only the summary line on stdout.
         bulk.dry_run(&plan, None).write_changes(&mut BufWriter::new(stderr()))?;
         summary = plan.summary;
         BulkReport::finished("Dry run", &summary, None).write(bulk.format, out)?;

@@ -243,7 +243,7 @@ fn lease_of_key(key: &[u8], session: &CtlSession) -> Result<i64, Error> {
 
 /// Returns `None` if the key does not exist, and fails if it has no lease.
 fn find_lease_of_key(key: &[u8], session: &CtlSession) -> Result<Option<i64>, Error> {
-    // A read of only the key would omit the lease in etcd 3.7.
+    // Read the value too, because a read of only the key would omit the lease in etcd 3.7.
     let request = RangeRequest::new(key);
     let name = go::flags::quoted(key);
     let reply = session.run(session.client_with_timeout().range(request));
@@ -270,7 +270,7 @@ fn keep_alive(args: &KeepAliveArgs, context: &mut CtlContext) -> Result<(), Erro
     let id = parse_id(&id_of(&args.args, "lease keep-alive command needs lease ID as argument")?)?;
     let session = context.connect()?;
     let refused = |gone: KeepAliveError| renewal_error(&gone).with_exit(Exit::BadConnection);
-    // The renewal task logs in without a deadline, and cannot say why a login stalls.
+    // Log in first. The renewal task logs in without a deadline, and cannot say why a login stalls.
     if !session.behavior.logs_in_early {
         let login = session.run(session.client_with_timeout().log_in());
         login.map_err(|failure| failure.with_exit(Exit::BadConnection))?;

@@ -106,7 +106,8 @@ async fn hold(
     // With `--wait 0s`, the requests still get the command timeout.
     let time = |wait: GoDuration| if wait.0 == 0 { session.timeout() } else { wait.wait() };
     let by = args.wait.map(|wait| Instant::now() + time(wait));
-    // With etcdctl's default of 10 s, a restart of etcd would stop the command.
+    // Use a longer default TTL for a command. With etcdctl's default of 10 s, a restart of etcd
+    // would stop the command.
     let has_own_ttl = context.given.iter().any(|given| given.name == "ttl");
     let needs_long_ttl = session.mode == Mode::Native && !command.is_empty() && !has_own_ttl;
     // Like clientv3, use its default if the TTL is not positive.
@@ -214,7 +215,8 @@ async fn with_lease(
                 let exit = ended.code().map_or(Exit::Error, Exit::Status);
                 Err(Error::with(exit, ended.to_string()))
             }
-            // The caller revokes the lease, which removes the key too, and reports a failure.
+            // Ignore a failed unlock. The caller revokes the lease, which removes the key too, and
+            // reports a failure.
             Ok(()) if session.behavior.revokes_leases => Ok(()),
             Ok(()) => unlocked,
         };

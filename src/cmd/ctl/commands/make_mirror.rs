@@ -145,7 +145,7 @@ pub(crate) fn run(args: &MirrorArgs, context: &mut CtlContext) -> Result<(), Err
             REPORT_INTERVAL,
         );
         let mut monitor = std::pin::pin!(monitor_leader(&source, "the mirror"));
-        let mut noted = None;
+        let mut noted_revision = None;
         let mut output = ProgressOutput::default();
         loop {
             tokio::select! {
@@ -163,8 +163,8 @@ pub(crate) fn run(args: &MirrorArgs, context: &mut CtlContext) -> Result<(), Err
                         writeln!(context.out, "{}", mirror.copied())?;
                         Ok(context.out.flush()?)
                     })?;
-                    if native && resume_revision() != noted {
-                        noted = resume_revision();
+                    if native && resume_revision() != noted_revision {
+                        noted_revision = resume_revision();
                         note_resume_revision();
                     }
                 }
@@ -191,7 +191,7 @@ async fn check_start_revision(args: &MirrorArgs, source: &CtlSession) -> Result<
     }
     let read =
         RangeRequest { key: RangeRequest::prefix(args.prefix.as_bytes()).key, ..revision_read() };
-    // The mirror itself reports an unreachable source.
+    // Ignore an error, because the mirror itself reports an unreachable source.
     let reply = source.client_with_timeout().range(read).await;
     match reply.ok().and_then(|reply| Some(reply.header?.revision)) {
         Some(current) if current < args.rev - 1 => Err(Error::usage(format!(
@@ -305,7 +305,8 @@ fn explain(error: MirrorError, source: &CtlSession, destination: &CtlSession) ->
         MirrorError::Read(error @ client::Error::Login(_)) => {
             source.failed(RpcName::AUTHENTICATE, &error).with_exit(Exit::BadConnection)
         }
-        // The usual hint leads to `--rev`, which would skip the rest of the initial copy.
+        // Remove the usual hint. It leads to `--rev`, which would skip the rest of the initial
+        // copy.
         MirrorError::Read(error) if error.is(errors::COMPACTED) => {
             source.failed(RpcName::RANGE, &error).without_hints()
         }
@@ -344,7 +345,7 @@ fn destination_failure(rpc: RpcName, error: &client::Error, destination: &CtlSes
         ("--endpoints", "the destination argument"),
     ];
     destination.failed(rpc, error).map_diagnostic(|mut diagnostic| {
-        // `--container` and `--pod` select only the source.
+        // Drop the hint about containers, because `--container` and `--pod` select only the source.
         diagnostic.hints.retain(|hint| hint != CONTAINER_HINT);
         for hint in &mut diagnostic.hints {
             *hint = FLAGS.iter().fold(hint.clone(), |hint, (from, to)| hint.replace(from, to));

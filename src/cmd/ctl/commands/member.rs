@@ -266,8 +266,8 @@ fn remove(args: &MemberArgs, context: &mut CtlContext) -> Result<(), Error> {
     let send = async |client: &Client| client.member_remove(MemberRemoveRequest { id }).await;
     let response =
         change.run(&session, context, send, |MemberListResponse { header, members }| {
-            let is_gone = members.iter().all(|member| member.id != id);
-            is_gone.then_some(MemberRemoveResponse { header, members })
+            let is_unlisted = members.iter().all(|member| member.id != id);
+            is_unlisted.then_some(MemberRemoveResponse { header, members })
         })?;
     skipped.report();
     context.show(&session.output, &ChangedMember { id, response })
@@ -313,7 +313,8 @@ fn list(args: &ListArgs, context: &mut CtlContext) -> Result<(), Error> {
         response
     };
     context.show(&session.output, &response)?;
-    // Without a quorum, no member can have a list that was changed since.
+    // Fail if the list is unconfirmed and the others may have a quorum. Without a quorum, no member
+    // can have a newer list.
     if is_unconfirmed
         && !is_from_only_voter(&response)
         && !session.block_on(Census::take(&session.client_with_timeout())).is_quorum_lost

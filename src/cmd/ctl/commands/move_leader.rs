@@ -42,7 +42,8 @@ pub(crate) fn run(args: &MoveLeaderArgs, context: &mut CtlContext) -> Result<(),
     if setup.mode == Mode::Native {
         let session = setup.connect(endpoints)?;
         let (endpoint, leader) = session.block_on(find(&session, by))?;
-        // The search may have spent the whole timeout on a dead endpoint.
+        // Start a new timeout, because the search may have spent the whole first one on a dead
+        // endpoint.
         let client = session.client.within(session.timeout()).at(&endpoint);
         session.client.set_endpoints(&[endpoint]);
         return context.transfer_leadership(&session, &client, leader, &target);

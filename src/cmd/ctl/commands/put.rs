@@ -208,7 +208,8 @@ fn put_with_ttl(
         Ok(response) => return Ok(response),
         Err(failure) => failure,
     };
-    // If the put may have been applied, revoking its lease would delete the key.
+    // Revoke the lease only after a definite rejection. If the put may have been applied, revoking
+    // its lease would delete the key.
     if failure.is_rejected {
         let revoke = client.lease_revoke(LeaseRevokeRequest { id: lease.id });
         if let Err(error) = session.block_on(revoke) {

@@ -128,7 +128,8 @@ fn undo(
     let session = context.connect()?;
     let current = session.source(selector, 0)?.revision();
     let (first, last) = revisions.bounds().unwrap_or_default();
-    // The open range of a failed command begins right after the current revision if it wrote nothing.
+    // An open range ends at the current revision. It is empty if it begins right after that, as for
+    // a failed command that wrote nothing. If it begins even later, the check below rejects it.
     let last = if !revisions.is_open() {
         last
     } else if first > current + 1 {
@@ -176,7 +177,7 @@ fn undo(
             "revision {revisions} {verb} nothing that matches {selector}"
         )));
     }
-    // Such an argument is often a second revision or prefix.
+    // Warn about an argument that names no written key. It is often a second revision or prefix.
     let is_argument = |key: &&Vec<u8>| args.args.iter().any(|word| word.as_bytes() == *key);
     for key in selector.exact_keys().iter().filter(is_argument).filter(|key| !writes.contains(key))
     {
@@ -248,7 +249,8 @@ fn revert(
                     return Ok((revert, findings));
                 }
             };
-            // Scripts pipe a backup to `revert` without `--yes`.
+            // Ask only about risks if the backup comes from stdin, because scripts pipe one to
+            // `revert` without `--yes`.
             if bulk.reads_stdin {
                 ask = Ask::IfRisky;
             }
@@ -329,8 +331,8 @@ fn check_key_file(
         )));
     }
     check_deletions(file, name, plan, findings)?;
-    // A selection is the usual way to take a part of an export. A map is typed, so a key outside
-    // the selection may be a mistake.
+    // Warn about unselected keys only for a map. It is typed by hand, so such a key may be a
+    // mistake. For an export, a selection is the usual way to take a part.
     if matches!(file, KeyFile::Document(_)) {
         warn_about_unselected(file.key_count() - coverage.selected, selector, findings);
     }

@@ -114,7 +114,7 @@ fn save(args: &SaveArgs, context: &mut CtlContext) -> Result<(), Error> {
     let compression =
         choose_compression(args.compress.as_deref(), &inner_name, context.mode == Mode::Native)
             .map_err(Error::usage)?;
-    // etcdctl creates a file named "-".
+    // Only native mode writes to stdout. etcdctl creates a file named "-".
     let to_stdout = path == "-" && context.mode == Mode::Native;
     if to_stdout && context.out.is_terminal() {
         return Err(Error::usage("cannot write a snapshot to a terminal")

@@ -101,7 +101,7 @@ pub(in crate::cmd::ctl) fn run(args: &StatusArgs, context: &mut CtlContext) -> R
     args.validate()?;
     let mut setup = context.configure()?;
     if args.can_stop.is_none() {
-        // The report names the endpoints of another cluster.
+        // Accept endpoints of another cluster, so that the report can name them.
         setup.pin = ClusterPin::lenient();
     }
     let session = setup.connect(&setup.globals.endpoints)?;
@@ -159,7 +159,7 @@ fn watch(
     let mut clear = CLEAR_SCREEN;
     loop {
         if redraws {
-            // `context.out` would escape this.
+            // Write to stdout directly, because `context.out` would escape the control sequence.
             io::stdout().write_all(clear)?;
             clear = CLEAR_SAMPLE;
         }
@@ -186,7 +186,8 @@ fn watch(
         }
         context.out.flush()?;
         session.block_on(async { tokio::time::sleep(interval).await });
-        // A login needs a quorum. If no member accepts the token, the cluster may have been restored.
+        // Keep the token while samples succeed, because a new login needs a quorum. Drop it after a
+        // failure, because the cluster may have been restored.
         session.client.keep_token(latest.is_ok());
         let extent = OverviewExtent { metrics: true, probes: false };
         earlier = std::mem::replace(&mut latest, take(session, extent, metrics_urls)).ok();

@@ -133,7 +133,8 @@ pub(crate) fn run(args: &TxnArgs, context: &mut CtlContext) -> Result<(), Error>
         context.out.flush()
     })?;
     if context.mode == Mode::Native && !terminal {
-        // The writer may keep the pipe open while it waits for the result.
+        // Wait only briefly for the end of the input, because the writer may keep the pipe open
+        // while it waits for the result.
         reader.input_mut().timeout = Some(TRAILING_INPUT_WAIT);
         reader.expect_end()?;
     }

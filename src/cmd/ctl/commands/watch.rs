@@ -309,7 +309,7 @@ impl Watches {
                 });
                 print(response, self.table.as_mut(), session, context)?;
                 context.out.flush()?;
-                // The task may have been aborted.
+                // Ignore a failure, because the task may have been aborted.
                 let _ = printed.send(());
                 Ok(over)
             }
@@ -375,7 +375,7 @@ fn print(
             .try_for_each(|event| printer.write_event(event, &mut context.out))?);
     }
     if notice && (session.output.is_native_table() || !session.output.format.is_in_etcd()) {
-        // The line is not a record of these formats.
+        // Use stderr, because the line is not a record of these formats.
         write_stderr(&format!("progress notify: {revision}\n"));
     } else if notice {
         writeln!(context.out, "progress notify: {revision}")?;

@@ -298,7 +298,8 @@ impl CtlContext {
             write_note(note);
         }
         overrides.append(&mut connection.overrides);
-        // A script overrides its variables on purpose, and would repeat the note on every call.
+        // Print the note only on a terminal. A script overrides its variables on purpose, and would
+        // repeat it on every call.
         if !overrides.is_empty() && io::stderr().is_terminal() {
             write_note(overrides.join("; "));
         }
@@ -348,7 +349,7 @@ impl CtlContext {
                 .write();
                 return Err(Error::reported(Exit::Error));
             }
-            // One note names all of them.
+            // Print nothing here, because one note names all shadowed variables.
             (VariableIssue::Shadowed { .. }, Mode::Native) => {}
             (VariableIssue::Unrecognized(text), Mode::Compat) => LogLine {
                 level: "warn",

@@ -93,7 +93,8 @@ impl Setup {
         session.block_on(async {
             session.wait_until_ready().await?;
             loop {
-                // A member that starts late can publish its client URLs only then.
+                // Look the members up on each attempt, because one that starts late publishes its
+                // client URLs only then.
                 let found = self.locate_members(session).await?;
                 if found.is_ok() || !self.globals.wait_for_ready || Instant::now() >= deadline {
                     return found;

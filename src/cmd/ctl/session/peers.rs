@@ -27,7 +27,7 @@ impl Setup {
             _ => search.is_member(peer),
         });
         self.add_services([]);
-        // The only open route may be gone.
+        // Open the last remaining route, because the one that was open may just have been removed.
         if self.routes.services().count() == 1 { self.open_routes() } else { Ok(()) }
     }
 }

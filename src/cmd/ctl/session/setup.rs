@@ -91,7 +91,8 @@ impl Setup {
             let value = match flag {
                 None if ["write-out", "hex", "color", "debug"].contains(&name) => continue,
                 Some(Flag::Password | Flag::AuthJwtToken) => continue,
-                // A pipe is gone when the printed command runs, which then prompts for the password.
+                // Omit a pipe, because it is gone when the printed command runs. That command then
+                // prompts for the password.
                 Some(Flag::PasswordFile) if is_stream(&value) => continue,
                 Some(Flag::Endpoints) => Url::join(&Url::list(&value), ","),
                 Some(Flag::User) => value.split(':').next().unwrap_or_default().to_owned(),
@@ -131,7 +132,8 @@ impl Setup {
             warn("the first endpoint uses TLS, so the http:// endpoints use it too");
         }
         let client = self.new_client(config)?;
-        // `--cluster` and `--member` take their endpoints from the member list.
+        // Do not blame the endpoint setting if `--cluster` or `--member` took the endpoints from
+        // the member list.
         let sources = if endpoints.iter().any(|it| self.configured_endpoints.contains(it)) {
             self.sources.clone()
         } else {

@@ -212,7 +212,7 @@ impl CtlSession {
             let url = Endpoint::of(url);
             url.port() == used.port() && (url.name == used.name || is_loopback(&used.name))
         };
-        let is_own = match deployment::discover(&NodeRoot::default()) {
+        let is_local_etcd = match deployment::discover(&NodeRoot::default()) {
             Ok(settings) => {
                 settings.is_set(ServerFlag::CertFile)
                     && settings.urls(ServerFlag::AdvertiseClientUrls).iter().any(is_used)
@@ -221,7 +221,7 @@ impl CtlSession {
                 matches!(error, deployment::Error::Unreadable { .. }) && is_loopback(&used.name)
             }
         };
-        if !is_own {
+        if !is_local_etcd {
             return None;
         }
         Some(format!(

@@ -38,7 +38,8 @@ impl CopyOptions<'_> {
         }
         let (prefixes, keys) = if self.prefix { (names, Vec::new()) } else { (Vec::new(), names) };
         let all = KeySelector::new(prefixes, keys, ObjectFilter::default());
-        // In a copy, the other exclusions are meant for the sources, and would match nothing here.
+        // In a copy, keep only the exclusions that lie under the destination. The others are meant
+        // for the sources, and would match nothing here.
         let exclusions = self.patterns.exclusions.iter();
         let exclusions =
             exclusions.filter(|it| self.delete_sources || it.typed().starts_with(self.to));
@@ -54,8 +55,9 @@ impl CopyOptions<'_> {
     }
 
     pub(crate) fn has_source(&self, key: &[u8]) -> bool {
-        let is_named = if self.prefix { key.starts_with(self.from) } else { key == self.from };
-        is_named && self.patterns.accepts(key)
+        let matches_source =
+            if self.prefix { key.starts_with(self.from) } else { key == self.from };
+        matches_source && self.patterns.accepts(key)
     }
 }
 

@@ -63,11 +63,13 @@ impl Undo {
             }
         };
         let readable = readable(client, selector).await?;
-        // With the puts, the search ends at `last`. Without them, it must catch up with the cluster.
+        // Read the puts too, so that the search ends at `last`. Without them, it must catch up with
+        // the cluster.
         let search = visit_changes(client, &readable, first - 1, last, long_replay, record);
         search.await.map_err(SourceError::from)?;
         let moves = Moves::read(self, client, deletions, puts).await?;
-        // A key that is kept does not get its old value back, which can affect an earlier move.
+        // Repeat until the plan is stable. A key that is kept does not get its old value back,
+        // which can affect an earlier move.
         let mut writes = 0;
         while !moves.removed.is_empty() && writes != plan.writes {
             writes = plan.writes;
@@ -178,7 +180,8 @@ impl<'a> Moves<'a> {
             let is_deletion = change.action() == EditAction::Delete;
             let is_last_copy = match sources.get_mut(&(revision, *value)) {
                 Some(Sources { has_lost_key: false, planned }) => {
-                    // The old name can still be taken between the plan and the write.
+                    // Make the deletion depend on restoring the old name, because that name can
+                    // still be taken between the plan and the write.
                     let old_name = planned.pop_front();
                     if is_deletion && !change.replaces_object {
                         change.prerequisite = old_name.unwrap_or_default();

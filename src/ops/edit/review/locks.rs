@@ -57,7 +57,8 @@ pub(super) fn mark_permanent_lock(change: &mut KeyEdit, wanted: &KeyValue) {
     }
     let Some(id @ MIN_CHOSEN_LEASE..) = lease_in_name(&change.key) else { return };
     let name = format!("{id:x}");
-    // A decimal number, such as a timestamp, is a common name for a key with a value.
+    // Exempt a decimal number with a value. Such a name, for example a timestamp, is common for
+    // ordinary keys.
     let is_number = name.bytes().all(|digit| digit.is_ascii_digit()) && !change.value.is_empty();
     if change.key.ends_with(format!("/{name}").as_bytes()) && !is_number {
         change.push_risks(EditRisk::PermanentLock);

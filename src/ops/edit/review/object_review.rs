@@ -121,7 +121,8 @@ impl<'a> ObjectReview<'a> {
             self.has_unread_claim |= location.key.resource == b"persistentvolumeclaims";
             self.has_unread_owner |= !location.is_plain_data();
         }
-        // The API server never changes the UID under an existing key.
+        // The same create revision proves the same object, because the API server never changes the
+        // UID under an existing key.
         let is_same_key =
             old.zip(new).is_some_and(|(old, new)| old.create_revision == new.create_revision);
         found.replaces_object = !matches!(before, Inspection::Foreign);
@@ -210,7 +211,7 @@ impl<'a> ObjectReview<'a> {
                 if !objects.is_complete || self.has_unread_claim {
                     risk = EditRisk::UncheckedVolume;
                 }
-                // No controller watches a root without objects.
+                // A root without objects has no risk, because no controller watches it.
                 !objects.is_complete || !objects.uids.is_empty()
             }
             (Some(old), _) => {

@@ -52,7 +52,7 @@ impl Orphans {
         if object.is_claim && object.is_bound && !object.owners.is_empty() {
             self.claims.push((key.clone(), object.uid.clone(), root));
         }
-        // A copy does not keep the key's page of values in memory.
+        // Copy the key, so that it does not keep its page of values in memory.
         self.added.insert(object.uid, (Bytes::copy_from_slice(key), object.owners));
     }
 

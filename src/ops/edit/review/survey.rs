@@ -191,8 +191,8 @@ impl<'a> EditSurvey<'a> {
                     })?;
             }
         }
-        let is_known = has_evidence || (!has_objects && (is_readable || name.is_none()));
-        let is_unused = is_known.then_some(has_objects && !is_used);
+        let is_use_known = has_evidence || (!has_objects && (is_readable || name.is_none()));
+        let is_unused = is_use_known.then_some(has_objects && !is_used);
         Ok(*self.encryption_keys.entry(entry).or_insert(is_unused))
     }
 
@@ -226,7 +226,7 @@ impl<'a> EditSurvey<'a> {
         let mut has_unread_claim = false;
         let mut custom_resources = HashMap::<_, Vec<String>>::new();
         let is_readable = self.scan(&selector, Fetch::Values, &mut |pair| {
-            // Only Events and the API server's own records have leases.
+            // Skip the keys with a lease. Only Events and the API server's own records have one.
             if pair.lease != 0 {
                 return ControlFlow::Continue(());
             }

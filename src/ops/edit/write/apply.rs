@@ -75,7 +75,8 @@ impl PlanApplier<'_> {
                 }
             };
             if self.leases.is_some() && !replies.is_empty() {
-                // A second run would take a lease without its keys for that of a running client.
+                // Write the batch even after a stop, because its leases are granted. A second run
+                // would take a lease without its keys for that of a running client.
                 writer.write_despite_stop(batch, &mut count).await?;
             } else {
                 writer.write(batch, &mut count).await?;
@@ -103,7 +104,8 @@ impl PlanApplier<'_> {
 fn take_independent(changes: &mut Vec<KeyEdit>) -> Vec<KeyEdit> {
     let waits = |index: &usize| {
         let KeyEdit { prerequisite: key, .. } = &changes[*index];
-        // The writer drops a deletion whose prerequisite fails, so a move stays one transaction.
+        // A deletion need not wait, because the writer drops it if its prerequisite fails. A move
+        // thus stays one transaction.
         changes[*index].action() != EditAction::Delete
             && !key.is_empty()
             && changes[..*index].iter().any(|earlier| earlier.key == key)

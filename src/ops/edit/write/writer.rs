@@ -210,7 +210,8 @@ impl<'a> EditWriter<'a> {
                         }
                     }
                 }
-                // etcd can apply the transaction that exceeds the quota, and still report the error.
+                // Check what was applied, because etcd can apply the transaction that exceeds the
+                // quota, and still report the error.
                 Err(error) if error.is(errors::NO_SPACE) => {
                     if self.check_applied(part, before_attempts, done).await.is_ok() {
                         self.written.in_doubt_after = earlier_doubt;

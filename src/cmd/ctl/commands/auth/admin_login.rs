@@ -27,7 +27,7 @@ pub(super) async fn predict(session: &CtlSession) -> Result<Option<AdminLogin>, 
     }
     match client.user_get(AuthUserGetRequest { name: ROOT.to_owned() }).await {
         Ok(_) if matches!(is_auth_enabled(&client).await, Ok(false)) => {}
-        // The next call would wait just as long, and fail in the same way.
+        // Fail now, because the next call would wait just as long, and fail in the same way.
         Err(
             error @ (client::Error::Unreachable(_)
             | client::Error::Deadline { .. }

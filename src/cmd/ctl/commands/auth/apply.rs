@@ -217,7 +217,7 @@ fn check_passwords(
     cluster: &Accounts,
     session: &CtlSession,
 ) -> Result<usize, Error> {
-    // etcd rejects every login while authentication is off.
+    // Skip the check if authentication is off, because etcd then rejects every login.
     if args.update_passwords.is_some() || !cluster.auth_enabled {
         return Ok(0);
     }

@@ -50,9 +50,9 @@ pub(super) async fn run(recorder: &BackupRecorder, listeners: Vec<TcpListener>) 
 }
 
 async fn feed_watchdog(recorder: &BackupRecorder) {
-    // A lost notification ends in a restart, which the supervisor logs.
+    // Ignore a failed notification. It ends in a restart, which the supervisor logs.
     while let RecorderReport { is_ready: false, is_alive, .. } = recorder.report() {
-        // The replay of a long chain can outlast the start timeout.
+        // Extend the start timeout, because the replay of a long chain can outlast it.
         if is_alive {
             let _ = systemd::notify("EXTEND_TIMEOUT_USEC=60000000");
         }

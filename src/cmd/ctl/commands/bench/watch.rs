@@ -261,20 +261,21 @@ async fn put_all(
     (expected, rest): (u64, Bytes),
     keys: Rc<Vec<Bytes>>,
 ) -> Result<Samples, Error> {
-    // Rejected puts cause no events, so the benchmark would wait for them in vain.
+    // Fail early for a read-only client. Rejected puts cause no events, so the benchmark would wait
+    // for them in vain.
     harness.session.client.check_writable("Put").map_err(|error| Error::from(&error))?;
     let mut receivers = JoinSet::new();
     for watcher in watchers {
         receivers.spawn_local(arrivals.clone().receive(watcher));
     }
-    let noted = arrivals.clone();
+    let put_arrivals = arrivals.clone();
     let put = async move |client: &Client, turn: u64| {
         let at = usize::try_from(turn % keys.len() as u64).unwrap_or(0);
-        let value = stamp(turn, noted.began.elapsed(), &rest);
+        let value = stamp(turn, put_arrivals.began.elapsed(), &rest);
         let key = keys[at].clone();
         client.put(PutRequest { key, value, ..Default::default() }).await?;
         if let Ok(turn) = usize::try_from(turn)
-            && let Some(answered) = noted.answered.borrow_mut().get_mut(turn)
+            && let Some(answered) = put_arrivals.answered.borrow_mut().get_mut(turn)
         {
             *answered = Some(Instant::now());
         }

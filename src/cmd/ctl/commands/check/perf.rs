@@ -58,7 +58,8 @@ pub(super) fn run(args: &PerfArgs, context: &mut CtlContext) -> Result<(), Error
     let client = session.client.within(CLEANUP_TIMEOUT);
     let deleted = session.block_on(client.delete_range(delete_all(&prefix)));
     let is_interrupted = session.block_on(signals.restore());
-    // etcdctl compacts and defragments after an interrupted run too.
+    // Skip the maintenance after an interrupt only in native mode, because etcdctl compacts and
+    // defragments after an interrupted run too.
     let skips_maintenance = is_interrupted && session.mode == Mode::Native;
     match deleted {
         Ok(deleted) if args.auto_compact && !skips_maintenance => {

@@ -68,7 +68,8 @@ pub(super) fn import(
     if !is_plaintext {
         add_certificates(&mut cluster, &settings)?;
     } else if !cluster.endpoints.is_empty() && settings.advertises_tls() {
-        // Only the other members need the certificates, so the context is useful without them.
+        // Only warn after a failure. Only the other members need the certificates, so the context
+        // is useful without them.
         if let Err(error) = add_certificates(&mut cluster, &settings) {
             warn(format_args!(
                 "the context cannot use the members' TLS URLs: {}",
@@ -76,7 +77,8 @@ pub(super) fn import(
             ));
         }
     }
-    // A named distribution has always been saved, whoever answers.
+    // Check who answers only if both the endpoint and the distribution were guessed. A named
+    // distribution is saved whoever answers.
     let expected = if is_guessed && installer.is_none() {
         Some(deployment::identity(&settings))
     } else {

@@ -14,10 +14,10 @@ use crate::cmd::output::{single_line, write_stderr_line};
 
 /// Warns if variables replace the current context, or the credentials of the context `subject`.
 pub(super) fn warn(all: &Contexts, file: &Path, subject: Option<&str>, context: &CtlContext) {
-    // The flags of this command do not apply to the next one.
+    // Clear the flags of this command, because they do not apply to the next one.
     let mut line = context.inherited.clone();
     line.given.clear();
-    // The command that connects reports an invalid variable.
+    // Ignore an invalid variable, because the command that connects reports it.
     let flags = FlagVariables::read(&line, &[]).added_to(&line);
 
     let targets = Flag::SELECTORS.into_iter().filter(|flag| flags.has(*flag));

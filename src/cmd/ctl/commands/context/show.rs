@@ -37,7 +37,7 @@ impl List<'_> {
         let headings = ["current", "name", "endpoints", "user"];
         let mut rows = self.rows();
         if !table::fits(&headings, &rows) {
-            // A cell wraps at spaces.
+            // Separate the endpoints with spaces, because a cell wraps only there.
             for row in &mut rows {
                 row[ENDPOINTS] = row[ENDPOINTS].replace(',', " ");
             }

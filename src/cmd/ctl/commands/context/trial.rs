@@ -58,7 +58,7 @@ pub(super) fn connect(
 }
 
 fn open(cluster: &ClusterContext, context: &CtlContext) -> Result<CtlSession, Error> {
-    // The trial never prompts.
+    // Log in only if a file has the password, because the trial never prompts.
     let user = if cluster.password_file.is_some() { cluster.user.clone() } else { None };
     context.trial(&ClusterContext { user, ..cluster.clone() })?.connect()
 }

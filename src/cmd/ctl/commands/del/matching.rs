@@ -44,7 +44,7 @@ pub(super) async fn delete(
                     all.prev_kvs.push(batch[at].clone());
                 }
             }
-            // Another client has deleted the key.
+            // Another client has already deleted the key, so there is nothing to count.
             EditAction::Keep => {}
             _ => {
                 *skipped += 1;

@@ -37,7 +37,8 @@ pub(super) async fn delete(
                     }
                 }
             }
-            // If the database is full, old releases reject every transaction, but not a deletion.
+            // Fall back to single requests. If the database is full, old releases reject every
+            // transaction, but not a deletion.
             Err(error) if error.is(errors::NO_SPACE) => {
                 written.in_doubt_after = None;
                 for scope in batch {

@@ -46,7 +46,8 @@ pub(super) fn run(
 fn needs_question(args: &DelArgs, found: &Found) -> bool {
     match found.keys {
         0 => false,
-        // A single key that follows an exclusion may be meant as another one.
+        // Ask about a single key only if an argument follows `--exclude`, because it may be meant
+        // as another exclusion.
         1 => args.args.iter().any(|word| args.keys.patterns.follows_exclusion(word)),
         _ => true,
     }

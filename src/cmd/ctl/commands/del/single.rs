@@ -72,7 +72,7 @@ fn decide(
         first = session.run(client.range(read))?;
         findings.ask_if(first.count > 1);
     }
-    // A script that names one key has plainly asked to delete it.
+    // Assume `--yes` for a script that names one key, because it has plainly asked to delete it.
     let consent = Consent { yes: yes || (!is_range && !can_ask), ..args.consent() };
     args.decide(findings, consent, || Ok(question(args, &first, session)))
 }

@@ -70,7 +70,7 @@ pub(in crate::cmd) fn ask_member(
 
 /// Returns the advertised URLs that fail while the local one answers. This needs no login.
 fn try_advertised_urls(settings: &MemberSettings, access: &MemberAccess<'_>) -> Vec<(Url, Cause)> {
-    // The addresses of a container or a Pod are not those of this machine.
+    // Skip a container or a Pod, because its addresses are not those of this machine.
     let AccessTarget::Endpoint(local) = &access.target else { return Vec::new() };
     let mut urls = settings.urls(Flag::AdvertiseClientUrls);
     urls.retain(|url| (url.is_http() || url.is_https()) && url.address() != local.address());
@@ -85,12 +85,13 @@ fn try_advertised_urls(settings: &MemberSettings, access: &MemberAccess<'_>) -> 
     };
     let mut failed = Vec::new();
     for url in urls {
-        // The checks of the certificates judge a failed handshake.
+        // Leave a failed handshake to the checks of the certificates.
         if let Some(cause) = failure_at(&url).filter(|cause| !cause.is_tls_failure()) {
             failed.push((url, cause));
         }
     }
-    // The member may have stopped since it answered.
+    // Report nothing if the local URL now fails too, because the member may have stopped since it
+    // answered.
     if !failed.is_empty() && failure_at(local).is_some() {
         failed.clear();
     }
@@ -131,11 +132,11 @@ fn failed(cause: Option<&Cause>, text: String, connection: Connection) -> Member
 
 fn answer(report: &ClusterDoctorReport, connection: Connection) -> MemberAnswer {
     let members = &report.survey.members;
-    let is_own = |member: &&SurveyedMember| match report.routes.target() {
+    let is_asked_member = |member: &&SurveyedMember| match report.routes.target() {
         Some(target) => member.endpoint.exact() == target.endpoint(),
         None => member.is_seed,
     };
-    let reply = match members.iter().find(is_own).map(|own| (own, &own.state)) {
+    let reply = match members.iter().find(is_asked_member).map(|own| (own, &own.state)) {
         None => {
             MemberReply::NoAccess("the cluster that answers does not list this member".to_owned())
         }

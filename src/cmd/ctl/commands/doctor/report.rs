@@ -59,7 +59,8 @@ impl ClusterDoctorReport {
         };
         flags.extend(credential_flags(if use_context { &self.typed } else { &self.settings }));
         let Globals { user, auth_jwt_token, .. } = &self.settings;
-        // Older releases report their status without a login.
+        // Add a user if the cluster needs a login. The survey can have run without one, because
+        // older releases report their status without a login.
         if self.survey.needs_login() && user.is_empty() && auth_jwt_token.is_empty() {
             flags.push("--user=root".to_owned());
         }
@@ -255,7 +256,8 @@ fn write_members(
     let mut headings =
         vec!["member", "endpoint", "role", "version", "size", "in use", "quota", "lag"];
     let mut rows: Vec<_> = members.iter().map(|it| member_row(it, roles)).collect();
-    // The endpoints matter least while every member answers.
+    // If the table is too wide and every member answers, omit the endpoints, which then matter
+    // least.
     if members.iter().all(|member| member.state.is_ok()) {
         table::omit_to_fit(&mut headings, &mut rows, &["endpoint"]);
     }

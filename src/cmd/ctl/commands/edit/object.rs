@@ -81,7 +81,8 @@ impl<'a> StoredObject<'a> {
                     .hint("to replace the whole object, pipe `ekctl k8s encode` to `ekctl put`"));
             }
         }
-        // Under a custom root, JSON without a UID would pass as another application's value.
+        // Require the UID. Under a custom root, JSON without one would pass as another
+        // application's value.
         if matches!(self.form, Form::Json(_)) && json_object(key, &value).is_none() {
             return Err("a Kubernetes object must keep a metadata.uid".into());
         }

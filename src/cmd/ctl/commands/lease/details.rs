@@ -42,7 +42,7 @@ async fn read_all(client: &Client) -> Result<Vec<Lease>, client::Error> {
     let mut leases = Pipeline::eager()
         .call_each(client.lease_leases().await?.leases, |it| read(client, it.id))
         .await?;
-    // A lease can end after it was listed.
+    // Drop the leases that have ended since the listing.
     leases.retain(|lease| lease.granted_ttl > 0);
     Ok(leases)
 }

@@ -106,14 +106,16 @@ async fn supervise(
         () = &mut command => None,
     };
     if interruption.is_none() {
-        // A command that handles a signal to the whole group can exit before this process sees it.
+        // Wait briefly for a signal. A command that handles a signal to the whole group can exit
+        // before this process sees it.
         interruption = timeout(POLL_INTERVAL, &mut first_signal).await.ok().and_then(Result::ok);
     }
     let has_succeeded =
         matches!(command.as_mut().output_mut(), Some(Ok(status)) if status.success());
     match interruption {
         Some(Interruption::CtrlC) => {
-            // SIGTERM would abort the cleanup that the command has just started.
+            // Give the command time to exit first, because SIGTERM would abort the cleanup that the
+            // command has just started.
             let _ = timeout(grace, &mut command).await;
             shutdown.stop_and_wait(tree, grace).await;
         }

@@ -103,8 +103,8 @@ fn contender(pair: KeyValue) -> Option<Contender> {
     let suffix = pair.key[slash + 1..].strip_prefix(format!("{:x}", pair.lease).as_bytes())?;
     let is_guard =
         matches!(suffix, [b'-', id @ ..] if id.len() == 16 && id.iter().all(u8::is_ascii_hexdigit));
-    let is_own = pair.lease != 0 && (suffix.is_empty() || is_guard);
-    if !is_own {
+    let ends_in_own_lease = pair.lease != 0 && (suffix.is_empty() || is_guard);
+    if !ends_in_own_lease {
         return None;
     }
     Some(Contender {

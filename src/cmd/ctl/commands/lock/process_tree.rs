@@ -83,7 +83,7 @@ impl ProcessTree {
 
     /// Returns the IDs of the processes that have not exited.
     pub(super) fn running(&mut self) -> Vec<i32> {
-        // A port forward that starts after the command is no part of it.
+        // Exclude the port forwards. One that starts after the command is no part of it.
         let forwards = forwarding_processes();
         let all = list();
         let excluded = &self.earlier | &*forwards;
@@ -187,7 +187,7 @@ fn list_from_ps() -> Option<Vec<Process>> {
         .stdout(std::process::Stdio::piped());
     let mut ps = ps.spawn().ok()?;
     let text = io::read_to_string(ps.stdout.take()?).ok()?;
-    // The thread in `wait` may reap it first.
+    // Ignore a failure, because the thread in `wait` may reap it first.
     let _ = ps.wait();
     let read = |line: &str| {
         let mut fields = line.split_whitespace();

@@ -80,7 +80,7 @@ impl CheckArgs {
             }
             return Ok(ControlFlow::Break(()));
         }
-        // A read-only client rejects the change itself.
+        // Also skip the checks for a read-only client, which rejects the change itself.
         if self.force || !session.behavior.warns || session.client.check_writable("").is_err() {
             return Ok(ControlFlow::Continue(Skipped::default()));
         }
@@ -177,7 +177,8 @@ impl<'a> Report<'a> {
             | MembershipRisk::BreaksLearner(_)
             | MembershipRisk::FailedLearner(_)
             | MembershipRisk::Corrupt(_) => true,
-            // Scripts grow a cluster by adding a voter, and then starting it.
+            // Allow these risks for a new voter, because scripts grow a cluster by adding one and
+            // then starting it.
             MembershipRisk::LosesQuorum | MembershipRisk::BrokenLinks(_) => {
                 self.forecast.changes_voters
                     && !matches!(self.proposal, ProposedChange::AddVoter(_))

@@ -35,7 +35,7 @@ pub(super) fn keep_if_newer(
             return Ok(None);
         }
     };
-    // The member can have reported its revision before it had caught up.
+    // Ask for the revision again, because the member can have reported it before it had caught up.
     let status = session.block_on(for_probes(&session.client.at(&source.endpoint)).status());
     let new = status.map_or(source.revision, |status| header(&status).revision);
     if old <= new {
@@ -56,7 +56,8 @@ pub(super) fn read_revision(path: &Path, options: InputOptions) -> Result<Option
         input::open_for_checks(path, options, WalChoice::Unused, Mode::Native)
     };
     let opened = match open(&options) {
-        // A container can lack a usable TMPDIR, but the save needs room beside the file anyway.
+        // Try again beside the file. A container can lack a usable TMPDIR, but the save needs room
+        // there anyway.
         Err(error) if error.is_io() && path.is_file() => {
             open(&InputOptions { temporary: path.with_file_name("."), ..options })
         }

@@ -54,7 +54,8 @@ fn examine(
     let check = async || observe(&client, metrics_urls).await;
     let has_repeated = Cell::new(false);
     let may_improve = |cluster: &ClusterObservation, id| {
-        // A member that has only just started may not have served its metrics.
+        // Try again if metrics are missing, because a member that has only just started may not
+        // have served them yet.
         let lacks_links = cluster.doubt_about_links(id).is_some();
         if !cluster.can_stop(id) || (lacks_links && cluster.sees_links(id)) {
             return true;

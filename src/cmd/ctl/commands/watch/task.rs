@@ -146,7 +146,8 @@ impl Task {
     async fn deliver(&mut self, mut response: WatchResponse) -> Result<(), Stop> {
         if !response.events.is_empty() {
             response.events.retain(|event| self.selects(event));
-            // An empty response would pass for a progress notification.
+            // Drop a response without selected events, because it would pass for a progress
+            // notification.
             if response.events.is_empty() {
                 return Ok(());
             }

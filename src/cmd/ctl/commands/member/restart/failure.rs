@@ -76,7 +76,8 @@ pub(super) fn add_outcome(
     let mut words = vec!["ekctl".to_owned()];
     for flag in &context.connection_flags {
         if flag.starts_with("--endpoints=") {
-            // The only endpoint that the user gave may belong to the member that is down.
+            // Name every known endpoint, because the only endpoint that the user gave may belong to
+            // the member that is down.
             let endpoints = Url::list(&session.client.endpoints().join(","));
             words.push(format!("--endpoints={}", quote(&Url::join(&endpoints, ","))));
         } else {

@@ -28,9 +28,10 @@ pub(super) async fn run(
         ("EKCTL_MEMBER_HOST", host.unwrap_or_default().into()),
     ];
     let mut command = exec::command(words, &variables, false);
-    // Programs read the steps from stdout.
+    // Send the command's output to stderr, because programs read the steps from stdout.
     command.stdout(io::stderr());
-    // `ssh -t` needs the terminal. Any other input may be the rest of the caller's script.
+    // Pass on stdin only if it is a terminal, which `ssh -t` needs. Any other input may be the rest
+    // of the caller's script.
     if io::stdin().is_terminal() {
         command.stdin(Stdio::inherit());
     }
