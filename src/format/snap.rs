@@ -139,8 +139,8 @@ impl fmt::Display for SnapName {
 }
 
 fn hex(digits: &str) -> Option<u64> {
-    let all = digits.len() == 16 && digits.bytes().all(|byte| byte.is_ascii_hexdigit());
-    if all { u64::from_str_radix(digits, 16).ok() } else { None }
+    let is_valid = digits.len() == 16 && digits.bytes().all(|byte| byte.is_ascii_hexdigit());
+    if is_valid { u64::from_str_radix(digits, 16).ok() } else { None }
 }
 
 /// The kind of a file in the `snap` directory, according to its name.

@@ -74,7 +74,8 @@ fn wait_for_compaction(path: &Path, deadline: Instant) -> Result<(), OpenError> 
         std::thread::sleep(RETRY_DELAY);
         let file = disk::open_read_only(path)?;
         let (_, compaction) = between_commits(path, &file, Compaction::read)?;
-        if !compaction.is_some_and(Compaction::is_running) || Instant::now() >= deadline {
+        let is_compacting = compaction.is_some_and(Compaction::is_running);
+        if !is_compacting || Instant::now() >= deadline {
             return Ok(());
         }
     }

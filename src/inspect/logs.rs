@@ -108,15 +108,19 @@ pub fn find_snapshot(folder: &Path) -> io::Result<Found> {
     Ok(found)
 }
 
-/// Returns true unless the database in `folder` shows an etcd that may write no `.snap` files.
+/// Returns whether the member with its database in `folder` should have `.snap` files.
 ///
-/// etcd 3.8 writes none. It keeps the storage version 3.7 until every member is upgraded.
+/// etcd 3.8 writes none, and it keeps the storage version 3.7 until every member is upgraded. This
+/// therefore returns false for 3.7 and later. It returns true if the version is unknown.
 pub(crate) fn expects_snap_files(folder: &Path, no_mmap: bool) -> bool {
     let opening = Opening { no_mmap, ..Opening::default() };
     let version = with_database(&folder.join(layout::DATABASE_NAME), &opening, |database| {
         Ok::<_, super::OpenError>(read_meta(&database.tx())?.0.version())
     });
-    !matches!(version, Ok(StorageVersion::Stored(it)) if (it.major, it.minor) >= (3, 7))
+    match version {
+        Ok(StorageVersion::Stored(version)) => (version.major, version.minor) < (3, 7),
+        _ => true,
+    }
 }
 
 /// A write-ahead log that is open for reading.
@@ -176,7 +180,8 @@ impl Log {
 
     /// Opens all segments. [`Log::survey`] reports those that are missing or unreadable.
     pub fn open_all(listing: &Listing, no_mmap: bool) -> Result<Self, OpenError> {
-        Ok(Self::open_each(listing, no_mmap)?.pinned(false))
+        let is_known_to_be_in_use = false;
+        Ok(Self::open_each(listing, no_mmap)?.pin_end(is_known_to_be_in_use))
     }
 
     fn open_each(listing: &Listing, no_mmap: bool) -> Result<Self, OpenError> {
@@ -201,16 +206,18 @@ impl Log {
         }
     }
 
-    /// Fixes the end of the log. `is_in_use` says that the caller already knows of a server.
-    fn pinned(self, is_in_use: bool) -> Self {
+    /// Records where the log ends now, so that every later pass ignores appended records.
+    ///
+    /// `is_in_use` says that the caller already knows of a server. Otherwise this looks for one.
+    fn pin_end(self, is_in_use: bool) -> Self {
         let (wal, is_live) = pin(self.wal, is_in_use);
         Self { wal, member_files: MemberFiles { is_live, ..self.member_files }, ..self }
     }
 
-    /// Fixes the end of the log, and keeps `member_files` for the verdict.
+    /// Like [`Self::pin_end`], but also keeps `member_files` for the verdict.
     fn with_member_files(self, member_files: MemberFiles) -> Self {
         let is_in_use = member_files.is_live;
-        Self { member_files, ..self }.pinned(is_in_use)
+        Self { member_files, ..self }.pin_end(is_in_use)
     }
 
     /// Reads the log as a server that starts from the snapshot `start` would.

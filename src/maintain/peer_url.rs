@@ -41,7 +41,8 @@ fn check_bytes(text: &str, is_host: bool) -> Result<(), String> {
             let hex = text.as_bytes().get(at + 1..at + 3);
             let hex = hex.filter(|hex| hex.iter().all(u8::is_ascii_hexdigit));
             // A host may escape only non-ASCII bytes and the `%` that starts an IPv6 zone.
-            if hex.is_none_or(|hex| is_host && hex[0] < b'8' && hex != b"25") {
+            let is_valid = hex.is_some_and(|hex| !is_host || hex[0] >= b'8' || hex == b"25");
+            if !is_valid {
                 let end = (at + 3).min(text.len());
                 let invalid = String::from_utf8_lossy(&text.as_bytes()[at..end]);
                 return Err(format!("invalid URL escape {}", quoted(invalid.as_bytes())));

@@ -43,9 +43,13 @@ impl AlarmDoubts {
         }
         let minor = version.map_or(5, |version| version.minor);
         let op = RequestOperation::of(request);
+        // Apply the alarms as etcd does before the fix for nested puts.
         let top_level = alarms.allow(op, false);
+        // Find out whether etcd 3.4 or 3.5 may have skipped the check that rejects this request.
         let may_be_unchecked = match top_level {
+            // Only a permission rejects it, and an alarm turns that check off.
             Ok(()) => *verdict == AuthVerdict::Denied,
+            // NOSPACE is ignored only after CORRUPT was raised or disarmed next to it.
             Err(ApplyRefusal::NoSpace) => self.overlapped,
             Err(_) => true,
         };

@@ -498,12 +498,12 @@ impl StoreView {
 
     /// Returns whether HashKV's keep set at revision `at` is empty.
     fn keeps_nothing(&self, at: i64, deleted: &HashSet<Vec<u8>>) -> Result<bool, Error> {
-        let mut nothing = true;
+        let mut all_are_deleted = true;
         self.rows(KeyRange::all(), at, usize::MAX, |key, _| {
-            nothing = deleted.contains(key);
-            Ok(if nothing { ControlFlow::Continue(()) } else { ControlFlow::Break(()) })
+            all_are_deleted = deleted.contains(key);
+            Ok(if all_are_deleted { ControlFlow::Continue(()) } else { ControlFlow::Break(()) })
         })?;
-        Ok(nothing)
+        Ok(all_are_deleted)
     }
 
     /// Visits the committed rows in order, starting at the row key `from`, until `visit` breaks.

@@ -233,7 +233,8 @@ impl StoreWriter {
     /// Starts the commit timer of [`StoreWriter::due`] if changes are pending. Never restarts the
     /// timer.
     pub fn touch(&mut self, now: Instant) {
-        if self.pending_since.is_none() && (self.rows.len() > 0 || !self.other_rows.is_empty()) {
+        let has_changes = self.rows.len() > 0 || !self.other_rows.is_empty();
+        if self.pending_since.is_none() && has_changes {
             self.pending_since = Some(now);
         }
     }

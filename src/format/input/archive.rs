@@ -35,7 +35,7 @@ pub(super) fn extract_zip(file: File, extractor: &mut Extractor<'_>) -> Result<(
         } else if name.ends_with('/') {
             extractor.create_directory(&path)?;
         } else if !zip::SUPPORTED_COMPRESSION_METHODS.contains(&entry.compression()) {
-            // The first read would fail as if the entry were corrupt.
+            // Name the cause now, because a read would fail as if the entry were corrupt.
             return Err(ErrorKind::Unsupported(format!("the compression method of {name:?}")));
         } else {
             extractor.write_file(&path, &mut entry)?;

@@ -69,12 +69,14 @@ pub(super) fn choose(
         };
         ranked.entry(rank).or_default().insert(path);
     }
+    // Rank every other possible backup with the best ones, so that it makes the choice ambiguous.
     if let Some(backups) = ranked.get(&Rank::Backup).or(ranked.get(&Rank::Archive)) {
         let is_rival = |path: &&Path| may_be_backup(&archive.root.join(path));
         let rivals: Vec<_> = ranked.values().flatten().copied().filter(is_rival).collect();
-        let all = backups.iter().copied().chain(rivals).collect();
-        ranked.insert(Rank::Backup, all);
+        let possible_backups = backups.iter().copied().chain(rivals).collect();
+        ranked.insert(Rank::Backup, possible_backups);
     }
+    // Choose an unrecognized file only if it is the only file.
     let best = ranked.pop_first().filter(|(rank, paths)| *rank != Rank::Other || paths.len() == 1);
     let mut candidates: Vec<&Path> = best.into_iter().flat_map(|(_, paths)| paths).collect();
     merge_v2_backups(&mut candidates, &archive.root, subject);
@@ -92,7 +94,7 @@ pub(super) fn choose(
             return Err(ErrorKind::Ambiguous(many.iter().map(|path| nested.join(path)).collect()));
         }
     };
-    // A data directory must not silently lose a part that was stored as a link.
+    // Reject a data directory with a part that was stored as a link, because that part is missing.
     let is_part = |link: &&PathBuf| data_directory(link).or_else(|| owner(link)) == Some(chosen);
     match archive.links.iter().find(is_part) {
         Some(link) => Err(ErrorKind::Link(link.clone())),
@@ -106,12 +108,14 @@ fn merge_v2_backups(candidates: &mut Vec<&Path>, root: &Path, subject: InputSubj
         |path: &&Path| candidates.contains(path) && is_v2_backup(&root.join(path));
     let parents = candidates.iter().copied().filter_map(Path::parent);
     let directories: Vec<&Path> = parents.filter(is_v2_directory).collect();
+    // Keep the snapshot if the caller reads the database, and the directory if it reads raft files.
     candidates.retain(|path| match subject {
         InputSubject::Keys | InputSubject::Member | InputSubject::Buckets => {
             !directories.contains(path)
         }
         InputSubject::RaftFiles => {
-            path.parent().is_none_or(|parent| !directories.contains(&parent))
+            let is_inside = path.parent().is_some_and(|parent| directories.contains(&parent));
+            !is_inside
         }
     });
 }
@@ -152,7 +156,9 @@ pub(crate) fn is_backup(path: &Path) -> bool {
 /// Adds the data directories and the possible backups in the subdirectories of `directory`.
 fn add_nested_backups(directory: &Path, depth: usize, found: &mut Vec<PathBuf>) {
     for path in names_in(directory).map(|name| directory.join(name)) {
-        if path.join(layout::MEMBER).is_dir() || depth > 0 && path.is_file() && may_be_backup(&path)
+        // The caller has already listed the files at depth 0.
+        if path.join(layout::MEMBER).is_dir()
+            || (depth > 0 && path.is_file() && may_be_backup(&path))
         {
             found.push(path);
         } else if path.is_dir() && depth < MAX_DEPTH {
@@ -172,6 +178,8 @@ fn leads_back(link: &Path, directory: &Path) -> bool {
     resolved.is_some_and(|(target, directory)| directory.starts_with(target))
 }
 
+/// Returns whether `file` can be a backup.
+///
 /// Archives and unreadable files count, because an older snapshot must not be read in their place.
 pub(crate) fn may_be_backup(file: &Path) -> bool {
     let name = file.file_name().unwrap_or_default().to_string_lossy();
@@ -273,10 +281,10 @@ fn data_directory(file: &Path) -> Option<&Path> {
     let directory = file.parent()?;
     let in_member = directory.parent()?.ends_with(layout::MEMBER);
     // Without a `member` directory above them, `snap` and `wal` could be anything.
-    let is_known = file.ends_with(layout::DATABASE_NAME)
+    let has_etcd_name = file.ends_with(layout::DATABASE_NAME)
         || file.to_string_lossy().ends_with(".snap.db")
         || is_raft_file(file);
-    if in_member || is_known { owner(directory) } else { None }
+    if in_member || has_etcd_name { owner(directory) } else { None }
 }
 
 /// Returns the data directory that has `directory` as its `snap` or `wal` directory.

@@ -1,4 +1,4 @@
-//! Refuses a long stream that is no input of the caller, before it fills the temporary directory.
+//! Rejects a long stream that the caller cannot read, before it fills the temporary directory.
 
 use std::io::{Cursor, Read};
 use std::path::PathBuf;
@@ -24,8 +24,11 @@ pub(super) fn check(
 ) -> Result<impl Read, ErrorKind> {
     let mut head = MemoryImage { name, content: Vec::new() };
     stream.by_ref().take(HEAD_BYTES).read_to_end(&mut head.content)?;
-    // A shorter stream is stored, and its reader says what is wrong with it.
-    if head.content.len() as u64 == HEAD_BYTES && !options.accepts_unknown && !is_known(&head) {
+    // Accept any shorter stream. Its reader says what is wrong with it.
+    if head.content.len() as u64 == HEAD_BYTES
+        && !options.accepts_unknown
+        && !has_known_signature(&head)
+    {
         if !options.accepts_json || !is_text(&head.content) {
             return Err(ErrorKind::NoSignature);
         }
@@ -35,8 +38,8 @@ pub(super) fn check(
 }
 
 /// Returns whether `head` starts an archive or one of etcd's files, which may be damaged.
-fn is_known(head: &MemoryImage) -> bool {
-    // The readers take a file with one of etcd's names for what its name says.
+fn has_known_signature(head: &MemoryImage) -> bool {
+    // Accept any content under one of etcd's file names, because the readers go by that name.
     let has_etcd_name = head.name.ends_with(layout::DATABASE_NAME) || is_raft_file(&head.name);
     has_etcd_name
         || !matches!(Format::detect(&head.content), Format::Other | Format::Foreign(_))
@@ -46,5 +49,8 @@ fn is_known(head: &MemoryImage) -> bool {
 }
 
 fn is_text(head: &[u8]) -> bool {
-    is_utf16(head) || !head.contains(&0) && !head.trim_ascii().is_empty()
+    if is_utf16(head) {
+        return true;
+    }
+    !head.contains(&0) && !head.trim_ascii().is_empty()
 }

@@ -19,13 +19,15 @@ pub(super) fn is_v2_backup(path: &Path) -> bool {
         [path.join(layout::DATABASE), path.join(layout::DATABASE_IN_MEMBER), path.to_owned()];
     let Some(database) = places.iter().find(|place| place.is_file()) else { return false };
     let image = disk::open_read_only(database).and_then(|file| disk::image(database, &file, true));
-    // The reader that opens an unreadable database reports the error.
+    // Return false for an unreadable database. The reader that opens it later reports the error.
     image.is_ok_and(|image| has_only_an_index(&*image).unwrap_or(false))
 }
 
 fn has_only_an_index(image: &dyn Image) -> Result<bool, bolt::Error> {
     let tx = Reader::open(image)?.tx();
-    if !tx.buckets()?.iter().all(|(name, _)| BUCKETS.contains(&name.as_slice())) {
+    let has_other_bucket =
+        tx.buckets()?.iter().any(|(name, _)| !BUCKETS.contains(&name.as_slice()));
+    if has_other_bucket {
         return Ok(false);
     }
     let Some(meta) = tx.bucket(b"meta")? else { return Ok(false) };

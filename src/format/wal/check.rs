@@ -305,7 +305,7 @@ impl<'a> Walk<'a> {
                 if located.checked {
                     let last = self.last_index();
                     let commit = state.commit();
-                    if let Some(start) = self.leader_snapshot.state(last, commit) {
+                    if let Some(start) = self.leader_snapshot.take_if_committed(last, commit) {
                         self.continue_from(located.at, start);
                     }
                     self.unconfirmed.retain(|(_, _, index)| *index > commit);
@@ -326,7 +326,7 @@ impl<'a> Walk<'a> {
                     self.damaged(segment, offset, fault);
                 }
                 if located.checked && self.report.last.is_some() {
-                    self.leader_snapshot.snapshot(self.last_index(), &snapshot);
+                    self.leader_snapshot.remember(self.last_index(), &snapshot);
                 }
                 self.report.snapshots.push(snapshot);
                 self.report.snapshots_at.push((segment, offset));
@@ -417,7 +417,7 @@ impl<'a> Walk<'a> {
                 }
                 if entry.index > last.saturating_add(1) && !lost {
                     let gap = Fault::Gap { after: last, found: entry.index };
-                    match self.leader_snapshot.entry(last, entry.index) {
+                    match self.leader_snapshot.take_if_followed_by(last, entry.index) {
                         Some(start) => {
                             self.continue_from(located.at, start);
                             self.unconfirmed.push(((segment, offset), gap, start.index));
@@ -475,9 +475,9 @@ impl<'a> Walk<'a> {
     /// the entry's index must then be above `header_commit`.
     fn check_segment_name(&mut self, segment: usize, first: u64) {
         let Some(name) = self.name(segment) else { return };
-        let replaced = self.header_commit.is_some_and(|commit| first > commit);
-        let mismatch = first < name.index && !replaced;
-        if mismatch && !self.lost {
+        let overwrites_uncommitted = self.header_commit.is_some_and(|commit| first > commit);
+        let contradicts_name = first < name.index && !overwrites_uncommitted;
+        if contradicts_name && !self.lost {
             let fault = Fault::SegmentName { claimed: name.index, found: first };
             self.add_finding(segment, None, Severity::Damaged, fault);
         }
@@ -511,7 +511,8 @@ impl<'a> Walk<'a> {
             self.damaged(segment, offset, gap);
         }
         let commit = self.report.hard_state.map_or(0, |state| state.commit());
-        // A log that begins at a snapshot may not have any entries yet.
+        // Count a snapshot's index as reached, because a log that begins there may have no entry
+        // yet.
         let snapshot = self.report.snapshots.iter().map(|snapshot| snapshot.index).max();
         let last = self.report.last.map(|(index, _)| index).max(snapshot).unwrap_or(0);
         if let Some((segment, offset)) = self.state_at

@@ -18,7 +18,7 @@ pub(super) struct LeaderSnapshot(Option<Start>);
 impl LeaderSnapshot {
     /// Handles a snapshot record. `last` is the index of the last entry. A record at or below that
     /// index is a local snapshot, and is ignored.
-    pub(super) fn snapshot(&mut self, last: u64, record: &SnapshotRecord) {
+    pub(super) fn remember(&mut self, last: u64, record: &SnapshotRecord) {
         if record.index > last {
             self.0 = Some(Start { index: record.index, term: record.term });
         }
@@ -26,14 +26,14 @@ impl LeaderSnapshot {
 
     /// Handles a hard state. Returns the pending snapshot if the snapshot's index is above `last`
     /// and at most `commit`.
-    pub(super) fn state(&mut self, last: u64, commit: u64) -> Option<Start> {
+    pub(super) fn take_if_committed(&mut self, last: u64, commit: u64) -> Option<Start> {
         let committed = self.0.take_if(|start| start.index <= commit)?;
         (committed.index > last).then_some(committed)
     }
 
     /// Handles an entry. Returns the pending snapshot if the entry directly follows it. The caller
     /// must check that a later hard state commits the snapshot.
-    pub(super) fn entry(&mut self, last: u64, index: u64) -> Option<Start> {
+    pub(super) fn take_if_followed_by(&mut self, last: u64, index: u64) -> Option<Start> {
         self.0.take_if(|start| start.index > last && Some(start.index) == index.checked_sub(1))
     }
 }

@@ -58,7 +58,9 @@ impl Live {
         }
     }
 
-    /// Returns whether an entry was uncommitted when a snapshot from a leader covered its index.
+    /// Returns whether a snapshot from a leader has passed over this entry: the entry was still
+    /// uncommitted when the snapshot covered its index.
+    ///
     /// The log does not show whether the snapshot includes that entry or a different one.
     pub fn is_passed(&self, at: Position, index: u64) -> bool {
         let slot = self.covered.partition_point(|(_, range)| *range.end() < index);
@@ -113,6 +115,10 @@ pub struct Summary {
     /// the next position that was read. A second pass must change segments at the same places.
     jumps: Vec<(Position, Position)>,
 }
+
+/// The result of a second pass: the position of a record that has become unreadable, or `None` if
+/// the pass read every record.
+pub(crate) type UnreadableRecord = Option<Position>;
 
 /// The minimum distance in bytes between two marks in a segment.
 const MARK_INTERVAL: u64 = 256 * 1024;
@@ -175,21 +181,27 @@ impl ReadAllError {
 
 /// Reads the whole log, like a server that starts from the snapshot `start`.
 pub fn read_all(wal: &Wal, start: Start) -> Result<Summary, ReadAllError> {
-    read(wal, start, None)
+    read(wal, start, ReadMode::LikeServer)
 }
 
 /// Reads the log after `index`, and ignores the term of the snapshot record at that index.
 ///
 /// Unlike [`read_all`], this continues past a gap that a snapshot from a leader explains.
 pub fn read_across(wal: &Wal, index: u64) -> Result<Summary, ReadAllError> {
-    read(wal, Start { index, term: 0 }, Some(LeaderSnapshot::default()))
+    read(wal, Start { index, term: 0 }, ReadMode::AcrossLeaderSnapshots)
 }
 
-fn read(
-    wal: &Wal,
-    start: Start,
-    mut leader_snapshot: Option<LeaderSnapshot>,
-) -> Result<Summary, ReadAllError> {
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum ReadMode {
+    /// Rejects every gap, and a starting snapshot with another term. See [`read_all`].
+    LikeServer,
+    /// See [`read_across`].
+    AcrossLeaderSnapshots,
+}
+
+fn read(wal: &Wal, start: Start, mode: ReadMode) -> Result<Summary, ReadAllError> {
+    // This stays empty in the mode `LikeServer`, so it then explains no gap.
+    let mut leader_snapshot = LeaderSnapshot::default();
     // A gap after a snapshot record, and the snapshot's index. The gap is an error unless a later
     // hard state commits that index.
     let mut unconfirmed: Option<(ReadAllError, u64)> = None;
@@ -234,9 +246,7 @@ fn read(
                 let state = payload::hard_state(record.data()).map_err(payload)?;
                 let last = summary.last();
                 let commit = state.commit();
-                if let Some(leader_snapshot) = &mut leader_snapshot
-                    && let Some(from) = leader_snapshot.state(last, commit)
-                {
+                if let Some(from) = leader_snapshot.take_if_committed(last, commit) {
                     summary.continue_from(at, from.index);
                 }
                 unconfirmed = unconfirmed.filter(|(_, index)| *index > commit);
@@ -245,26 +255,27 @@ fn read(
             RecordKind::Snapshot => {
                 let snapshot = SnapshotRecord::decode(record.data()).map_err(payload)?;
                 if snapshot.index == start.index {
-                    if leader_snapshot.is_none() && snapshot.term != start.term {
+                    if mode == ReadMode::LikeServer && snapshot.term != start.term {
                         return Err(ReadAllError::SnapshotMismatch { at, term: snapshot.term });
                     }
                     summary.found_start = true;
                 }
-                if let Some(leader_snapshot) = &mut leader_snapshot {
-                    leader_snapshot.snapshot(summary.last(), &snapshot);
+                if mode == ReadMode::AcrossLeaderSnapshots {
+                    leader_snapshot.remember(summary.last(), &snapshot);
                 }
             }
             RecordKind::Entry => {
                 let entry = Entry::decode(record.data()).map_err(payload)?;
-                if let Err(gap) = summary.entry(at, &entry, start) {
+                if let Err(gap) = summary.add_entry(at, &entry, start) {
                     let last = summary.last();
-                    let Some(leader_snapshot) = &mut leader_snapshot else { return Err(gap) };
-                    let Some(from) = leader_snapshot.entry(last, entry.index) else {
+                    let Some(from) = leader_snapshot.take_if_followed_by(last, entry.index) else {
                         return Err(gap);
                     };
+                    // A snapshot from the leader explains the gap. Continue from that snapshot, and
+                    // add the entry again.
                     summary.continue_from(at, from.index);
                     unconfirmed.get_or_insert((gap, from.index));
-                    summary.entry(at, &entry, start)?;
+                    summary.add_entry(at, &entry, start)?;
                 }
             }
             RecordKind::Unknown(kind) => return Err(ReadAllError::UnknownType { at, kind }),
@@ -293,7 +304,8 @@ impl Summary {
         let last = self.last();
         self.live.cover(at, self.hard_state.commit().max(self.base()).saturating_add(1), last);
         self.absent.push(last + 1..=index);
-        (self.base, self.entries_before_base) = (index, self.entries);
+        self.base = index;
+        self.entries_before_base = self.entries;
     }
 
     /// Visits the live entries in order. `wal` must be the log that produced this summary, because
@@ -336,7 +348,7 @@ impl Summary {
         wal: &Wal,
         index: u64,
         mut visit: impl FnMut(&Entry<'_>) -> Result<(), E>,
-    ) -> Result<Option<Position>, E> {
+    ) -> Result<UnreadableRecord, E> {
         let Some(mark) = self.mark_below(index) else { return Ok(None) };
         self.visit_between(wal, mark.at..self.end, |entry, _| {
             if entry.index > index { visit(entry) } else { Ok(()) }
@@ -350,7 +362,7 @@ impl Summary {
         wal: &Wal,
         range: Range<Position>,
         mut visit: impl FnMut(&Entry<'_>, Position) -> Result<(), E>,
-    ) -> Result<Option<Position>, E> {
+    ) -> Result<UnreadableRecord, E> {
         let mut cursor = Cursor::unchecked(wal, range.start);
         while cursor.position() < range.end {
             let from = cursor.position();
@@ -401,23 +413,32 @@ impl Summary {
         self.marks.iter().rfind(|mark| mark.last <= index).or(self.marks.first())
     }
 
-    fn entry(&mut self, at: Position, entry: &Entry<'_>, start: Start) -> Result<(), ReadAllError> {
+    /// Appends an entry, which can overwrite earlier ones. Fails without a change if it leaves a
+    /// gap.
+    fn add_entry(
+        &mut self,
+        at: Position,
+        entry: &Entry<'_>,
+        start: Start,
+    ) -> Result<(), ReadAllError> {
         let (index, term) = (entry.index, entry.term);
         let base = self.base();
-        let entries = self.entries - self.entries_before_base;
-        let Some(slot) = index.checked_sub(base).and_then(|above| above.checked_sub(1)) else {
+        if index <= base {
+            // The snapshot already includes this entry.
             return Ok(());
-        };
-        if slot > entries {
-            let start = Start { index: base, ..start };
-            return Err(ReadAllError::Gap { at, index, term, start, entries });
         }
-        if slot < entries {
-            self.overridden += entries - slot;
-            self.overridden_to = self.overridden_to.max(base + entries);
+        let last = self.last();
+        if index - 1 > last {
+            let start = Start { index: base, ..start };
+            return Err(ReadAllError::Gap { at, index, term, start, entries: last - base });
+        }
+        if index <= last {
+            // This entry overwrites those from `index` to `last`.
+            self.overridden += last - index + 1;
+            self.overridden_to = self.overridden_to.max(last);
             self.live.truncate(at, index);
         }
-        self.entries = self.entries_before_base + slot + 1;
+        self.entries = self.entries_before_base + (index - base);
         self.last_index = Some(index);
         Ok(())
     }
@@ -555,7 +576,7 @@ mod tests {
         let mut summary = Summary::default();
         for (slot, index) in written.into_iter().enumerate() {
             let entry = Entry { kind: 0.into(), term: 1, index, data: None };
-            summary.entry(at(slot as u64), &entry, Start::default()).unwrap();
+            summary.add_entry(at(slot as u64), &entry, Start::default()).unwrap();
         }
         let live: Vec<bool> = written
             .into_iter()
@@ -616,10 +637,10 @@ mod tests {
         let mut summary =
             Summary { live: Live { start: 10, ..Live::default() }, ..Summary::default() };
         let entry = |index| Entry { kind: 0.into(), term: 2, index, data: None };
-        summary.entry(at(0), &entry(10), start).unwrap();
+        summary.add_entry(at(0), &entry(10), start).unwrap();
         assert_eq!(summary.entries, 0);
         assert!(!summary.live.contains(at(0), 10));
-        let gap = summary.entry(at(1), &entry(12), start).unwrap_err();
+        let gap = summary.add_entry(at(1), &entry(12), start).unwrap_err();
         assert!(matches!(gap, ReadAllError::Gap { index: 12, entries: 0, .. }));
     }
 
@@ -630,7 +651,7 @@ mod tests {
             let at = at(index * MARK_INTERVAL / 10);
             summary.mark(at);
             let entry = Entry { kind: 0.into(), term: 1, index, data: None };
-            summary.entry(at, &entry, Start::default()).unwrap();
+            summary.add_entry(at, &entry, Start::default()).unwrap();
         }
         assert_eq!(summary.marks.len(), 100);
         for index in 0..1000 {
@@ -654,7 +675,7 @@ mod tests {
                 let index = (list.len() as u64 + 1).saturating_sub(back).max(1);
                 let entry = Entry { kind: 0.into(), term: 1, index, data: None };
                 summary.mark(at(slot));
-                summary.entry(at(slot), &entry, Start::default()).unwrap();
+                summary.add_entry(at(slot), &entry, Start::default()).unwrap();
                 list.truncate(usize::try_from(index).unwrap() - 1);
                 list.push(slot);
                 written.push(index);

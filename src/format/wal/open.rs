@@ -219,7 +219,8 @@ pub fn open(
     }
     encoder.offset = end;
     rewrite_and_sync(&*last, end, length.max(options.segment_bytes))?;
-    // The previous writer may have crashed before it synced the WAL directory or its ancestors.
+    // Sync the WAL directory and its ancestors, because the previous writer may have crashed before
+    // it did.
     storage.sync_dir(folder)?;
     storage.sync_above(folder, SYNCED_ANCESTORS)?;
     for path in &listing.ignored {

@@ -62,7 +62,7 @@ impl SegmentFactory {
     fn begin(&mut self) -> Result<PreparedSegment, Error> {
         let path = self.folder.join(format!("{}.tmp", self.number % 2));
         self.number += 1;
-        // A file left by an earlier run may contain stale records.
+        // Remove a file that an earlier run has left, because it may contain stale records.
         self.storage.remove_all(&path)?;
         self.create(&path).inspect_err(|_| self.discard(&path))
     }
@@ -123,8 +123,9 @@ pub(super) enum Preparer {
     Inline {
         factory: SegmentFactory,
         /// Whether `step` has work to do.
-        busy: bool,
-        steps: bool,
+        has_work: bool,
+        /// Whether the mode is [`Preallocation::Steps`]. Otherwise `take` does all the work.
+        prepares_in_steps: bool,
         next: Option<PreparedSegment>,
     },
     /// `sender` and `thread` are `Some` until the preparer is dropped.
@@ -133,7 +134,7 @@ pub(super) enum Preparer {
         thread: Option<JoinHandle<()>>,
         length: u64,
         /// Whether [`Request::Zero`] was sent for the next segment.
-        zeroing: bool,
+        zeroing_requested: bool,
     },
 }
 
@@ -160,8 +161,9 @@ impl Preparer {
             number: 0,
         };
         let Preallocation::Background(pause) = mode else {
-            let steps = mode == Preallocation::Steps;
-            return Ok(Self::Inline { factory, busy: steps, steps, next: None });
+            let prepares_in_steps = mode == Preallocation::Steps;
+            let has_work = prepares_in_steps;
+            return Ok(Self::Inline { factory, has_work, prepares_in_steps, next: None });
         };
         let (sender, requests) = mpsc::channel();
         let failed =
@@ -170,17 +172,25 @@ impl Preparer {
             .name("wal-prepare".to_owned())
             .spawn(move || background(factory, pause, &requests))
             .map_err(failed)?;
-        Ok(Self::Thread { sender: Some(sender), thread: Some(thread), length, zeroing: false })
+        Ok(Self::Thread {
+            sender: Some(sender),
+            thread: Some(thread),
+            length,
+            zeroing_requested: false,
+        })
     }
 
     /// Advances the preparation after a batch that ended at `offset` in the current segment.
     pub(super) fn step(&mut self, offset: u64) {
         match self {
-            Self::Inline { factory, busy: busy @ true, next, .. } => *busy = factory.advance(next),
-            Self::Thread { sender: Some(sender), length, zeroing: zeroing @ false, .. }
-                if offset >= *length / 2 =>
+            Self::Inline { factory, has_work, next, .. } if *has_work => {
+                *has_work = factory.advance(next);
+            }
+            // Start the zeroing once, when the current segment is half full.
+            Self::Thread { sender: Some(sender), length, zeroing_requested, .. }
+                if !*zeroing_requested && offset >= *length / 2 =>
             {
-                *zeroing = sender.send(Request::Zero).is_ok();
+                *zeroing_requested = sender.send(Request::Zero).is_ok();
             }
             _ => {}
         }
@@ -190,12 +200,12 @@ impl Preparer {
     /// directory entry is not yet durable.
     pub(super) fn take(&mut self) -> Result<PreparedSegment, Error> {
         match self {
-            Self::Inline { factory, busy, steps, next } => {
-                *busy = *steps;
+            Self::Inline { factory, has_work, prepares_in_steps, next } => {
+                *has_work = *prepares_in_steps;
                 next.take().map_or_else(|| factory.begin(), Ok)
             }
-            Self::Thread { sender, zeroing, .. } => {
-                *zeroing = false;
+            Self::Thread { sender, zeroing_requested, .. } => {
+                *zeroing_requested = false;
                 let (reply, answer) = mpsc::channel();
                 let thread_alive =
                     "the thread ends only when its channel closes, and does not panic";
@@ -229,23 +239,25 @@ impl Drop for Preparer {
 
 fn background(mut factory: SegmentFactory, pause: Duration, requests: &Receiver<Request>) {
     let mut next: Option<PreparedSegment> = None;
-    let mut busy = true;
-    let mut zeroing = false;
+    let mut has_work = true;
+    let mut zeroing_requested = false;
     loop {
-        let request = if busy && (zeroing || next.is_none()) {
+        // Create the file at once, but write zeros only after `Request::Zero`.
+        let can_advance = has_work && (zeroing_requested || next.is_none());
+        let request = if can_advance {
             requests.recv_timeout(pause)
         } else {
             requests.recv().map_err(|_| RecvTimeoutError::Disconnected)
         };
         match request {
-            Ok(Request::Zero) => zeroing = true,
+            Ok(Request::Zero) => zeroing_requested = true,
             Ok(Request::Take(reply)) => {
                 // The send fails only if the requester is gone.
                 let _ = reply.send(next.take().map_or_else(|| factory.begin(), Ok));
-                busy = true;
-                zeroing = false;
+                has_work = true;
+                zeroing_requested = false;
             }
-            Err(RecvTimeoutError::Timeout) => busy = factory.advance(&mut next),
+            Err(RecvTimeoutError::Timeout) => has_work = factory.advance(&mut next),
             Err(RecvTimeoutError::Disconnected) => {
                 if let Some(prepared) = next {
                     factory.discard(&prepared.path);

@@ -41,31 +41,37 @@ pub(crate) fn corrupt_tail(wal: &Wal) -> Option<Finding> {
 /// the front of the next batch.
 fn has_later_batch(wal: &Wal) -> bool {
     let mut last_index = None;
-    let mut broken = false;
-    let mut state_seen = false;
-    let mut entry_seen = false;
+    let mut past_damage = false;
+    // Whether a hard state has come after both the first damage and the latest entry.
+    let mut after_hard_state = false;
+    let mut has_entry_after_damage = false;
     let mut cursor = Cursor::looking_ahead(wal);
     while let Some(event) = cursor.next() {
         let Ok(located) = event else {
             // A hard state just before this damage may be a buffered commit index update at the
             // front of the damaged batch. Count it as the end of a batch only if an entry was read
             // between the first damage and that hard state.
-            state_seen &= entry_seen;
-            broken = true;
+            if !has_entry_after_damage {
+                after_hard_state = false;
+            }
+            past_damage = true;
             continue;
         };
         match located.record.kind {
-            RecordKind::State => state_seen = broken,
+            RecordKind::State if past_damage => after_hard_state = true,
             RecordKind::Entry if located.checked => {
                 let Ok(entry) = Entry::decode(located.record.data()) else { continue };
                 let follows_gap =
                     last_index.is_some_and(|last| entry.index.saturating_sub(1) > last);
-                if state_seen && (entry_seen || follows_gap) {
+                // A hard state ends a batch only if entries precede it. Either such an entry was
+                // read after the damage, or a gap in the indexes shows that the damage hid one.
+                let batch_had_entries = has_entry_after_damage || follows_gap;
+                if after_hard_state && batch_had_entries {
                     return true;
                 }
                 last_index = Some(entry.index);
-                state_seen = false;
-                entry_seen = broken;
+                after_hard_state = false;
+                has_entry_after_damage = past_damage;
             }
             _ => {}
         }

@@ -159,14 +159,14 @@ impl Appender {
     /// Writes the buffered frames, followed by `bytes`.
     fn write(&mut self, bytes: &[u8]) -> Result<(), disk::Error> {
         let joined;
-        let mut all = bytes;
+        let mut frames = bytes;
         if !self.buffered.is_empty() {
             self.buffered.extend_from_slice(bytes);
             joined = std::mem::take(&mut self.buffered);
-            all = &joined;
+            frames = &joined;
         }
-        self.last().write_at(all, self.offset)?;
-        self.offset += all.len() as u64;
+        self.last().write_at(frames, self.offset)?;
+        self.offset += frames.len() as u64;
         Ok(())
     }
 
@@ -306,7 +306,8 @@ pub fn create(
     metadata: Metadata,
     options: &Options,
 ) -> Result<Writer, WriteError> {
-    // An existing directory may be a mount point or a link, so it must not be replaced.
+    // Fill an existing directory instead of replacing it, because it may be a mount point or a
+    // link.
     let kind = storage.kind(folder)?;
     if kind == Some(false) {
         let source = std::io::ErrorKind::NotADirectory.into();

@@ -77,7 +77,7 @@ impl KeyRows {
         let (meta, undecodable) =
             read_meta(tx).map_err(|error| problems.add(error)).unwrap_or_default();
         undecodable.iter().for_each(|error| problems.add(format_args!("{file}: {error}")));
-        // An unfinished compaction may already have removed rows.
+        // Count an unfinished compaction too, because it may already have removed rows.
         let compact_revision =
             meta.scheduled_compact.max(meta.finished_compact).map(|mark| mark.revision.main);
         Self { rows, compact_revision, is_inline: bucket.is_inline(), problems }
@@ -92,7 +92,9 @@ impl KeyRows {
         }
         match self.compact_revision {
             None => Some(false),
-            Some(_) => self.rows.first().is_some_and(|first| first.version != 1).then_some(true),
+            // Earlier rows existed if the oldest remaining one is not the key's creation.
+            Some(_) if self.rows.first().is_some_and(|first| first.version != 1) => Some(true),
+            Some(_) => None,
         }
     }
 }

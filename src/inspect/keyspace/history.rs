@@ -467,7 +467,7 @@ impl KeyBucket<'_> {
         kept: Option<&KeepSet>,
     ) -> Result<Option<Checksum>, HistoryError> {
         let mut sum = Checksum::default();
-        let mut unknown = false;
+        let mut needs_keep_set = false;
         let mut before = self.row_before(range.start)?;
         for part in range {
             let mut row = 0;
@@ -482,7 +482,7 @@ impl KeyBucket<'_> {
                     let takes = hash.takes(found, || match kept {
                         Some(kept) => kept.keeps(part, row),
                         None => {
-                            unknown = true;
+                            needs_keep_set = true;
                             false
                         }
                     });
@@ -494,7 +494,7 @@ impl KeyBucket<'_> {
                 run.end(&mut sum, page.bytes());
                 Ok(())
             })?;
-            if unknown {
+            if needs_keep_set {
                 return Ok(None);
             }
         }

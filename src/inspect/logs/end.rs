@@ -54,7 +54,8 @@ impl EndProblem {
             let follower = report.follower;
             return Some(Self::BehindDatabase { applied, last, beyond, follower });
         }
-        // A running server closes a segment before it creates the next, and damage explains itself.
+        // Ignore the signs below in a live WAL, because a server closes a segment before it creates
+        // the next. Ignore them in a damaged WAL too, because it has its own findings.
         let is_damaged = report.findings.iter().any(|found| found.severity == Severity::Damaged);
         if member_files.is_live || is_damaged {
             return None;
@@ -65,8 +66,11 @@ impl EndProblem {
             return Some(Self::Lost(end));
         }
         let is_cut = report.findings.iter().any(|found| matches!(found.fault, Fault::Cut { .. }));
-        let is_confirmed = member_files.applied == Some(last);
-        (is_truncated(wal, is_cut, is_closed) && !is_confirmed).then_some(Self::Truncated { last })
+        let database_ends_here_too = member_files.applied == Some(last);
+        if is_truncated(wal, is_cut, is_closed) && !database_ends_here_too {
+            return Some(Self::Truncated { last });
+        }
+        None
     }
 
     /// Examines a segment that was read without the rest of its WAL.
@@ -147,7 +151,7 @@ impl fmt::Display for EndProblem {
 pub(crate) fn is_truncated(wal: &Wal, is_cut: bool, is_closed: bool) -> bool {
     let is_block_aligned =
         wal.segments().last().is_some_and(|last| last.image().len().is_multiple_of(BLOCK_BYTES));
-    !is_full(wal) && (is_cut || is_closed && is_block_aligned)
+    !is_full(wal) && (is_cut || (is_closed && is_block_aligned))
 }
 
 /// Returns whether the last segment has the length at which a server closes it.
@@ -185,7 +189,8 @@ impl LostEnd {
         }
         // A repaired or trimmed segment is closed too, but it is not full.
         let is_full = is_closed && is_full(wal);
-        // A follower saves the leader's snapshot before it logs it, and has its database by then.
+        // Skip a snapshot from the leader, because a follower saves it before it logs it. The
+        // `.snap.db` file with the same index identifies such a snapshot.
         let is_received =
             |index| snap_files.iter().any(|(_, kind)| *kind == FileKind::SnapDb(Some(index)));
         let later_snapshot = snap_files

@@ -191,7 +191,9 @@ impl Search<'_> {
             return None;
         }
         let mut trial = Search { source: self.source, rules: self.rules, steps: &mut Vec::new() };
-        trial.after_newest_snapshot().ok().filter(|later| !later.stops_early())?;
+        if trial.after_newest_snapshot().ok()?.stops_early() {
+            return None;
+        }
         Some(read_error(&entries.log, ReadAllError::Break(entries.summary.torn.take()?)))
     }
 
@@ -226,7 +228,10 @@ impl Search<'_> {
         self.announce(OpeningStep::StartsAfterIndex(index))?;
         // The entries after the index may start a new segment. etcd-dump-logs also requires the
         // segment that holds the index itself.
-        let first_needed = index.saturating_add((self.rules == ReadRules::Native).into());
+        let first_needed = match self.rules {
+            ReadRules::Native => index.saturating_add(1),
+            ReadRules::EtcdDumpLogs => index,
+        };
         let log = match self.open(|_| first_needed) {
             Err(OpenError::NotFound { folder, .. }) => {
                 let first = self.source.list()?.segments.first().map_or(0, |(name, _)| name.index);
@@ -255,9 +260,10 @@ impl Search<'_> {
             .map_or(Start::default(), |record| Start { index: record.index, term: record.term });
         let log = self.open(|_| start.index)?;
         let summary = log.summarize(start).map_err(|error| read_error(&log, error))?;
-        // A running server writes a `.snap` file before it logs the snapshot record.
-        let is_pending = log.member_files.is_live && snapshot.is_some();
-        if !summary.found_start && !is_pending {
+        // Accept a missing snapshot record in a live WAL, because a server writes the `.snap` file
+        // before it logs that record.
+        let record_may_follow = log.member_files.is_live && snapshot.is_some();
+        if !summary.found_start && !record_may_follow {
             let folder = self.source.wal.to_owned();
             let index = start.index;
             let why = log.survey().findings.first().map(ToString::to_string);

@@ -1,4 +1,4 @@
-//! The one judgment of a WAL, which every listing and `verify` report.
+//! Decides whether a WAL is sound, torn or damaged. Every listing and `verify` use this verdict.
 
 use std::path::PathBuf;
 
@@ -75,7 +75,7 @@ impl WalVerdict {
 
     /// Returns whether a reader is known to get every entry. etcd may still reject one of them.
     pub(crate) fn has_all_entries(&self) -> bool {
-        // Without any snapshot record, nothing stands in for the entries before the first one.
+        // A missing snapshot record means lost entries only if the log does not begin at entry 1.
         let starts_late = self.report.first_index > Some(1);
         let loses = |finding: &Finding| match &finding.fault {
             Fault::NoSnapshotRecord => starts_late,

@@ -93,7 +93,8 @@ impl RaftFiles {
     ) -> (LogFacts, StartFiles) {
         let segments = self.wal.segments().iter().map(|one| one.path().to_owned()).collect();
         let database_file = directory.database();
-        DirectoryCheck { findings, database, database_file, segments }.all(directory, self, live)
+        DirectoryCheck { findings, database, database_file, segments }
+            .compare_files(directory, self, live)
     }
 }
 
@@ -127,7 +128,7 @@ impl Snaps {
 }
 
 /// Returns whether a running server has removed `file` since the directory was listed.
-fn is_gone(file: &Path, live: bool) -> bool {
+fn was_removed_by_server(file: &Path, live: bool) -> bool {
     live && is_missing(file).is_ok_and(|missing| missing)
 }
 
@@ -144,7 +145,12 @@ fn writes_deleted_wal(database: &Path) -> bool {
 }
 
 impl DirectoryCheck<'_> {
-    fn all(&mut self, directory: &DataDir, raft: RaftFiles, live: bool) -> (LogFacts, StartFiles) {
+    fn compare_files(
+        &mut self,
+        directory: &DataDir,
+        raft: RaftFiles,
+        live: bool,
+    ) -> (LogFacts, StartFiles) {
         let RaftFiles { ref snaps, ref wal, is_written, report, facts, .. } = raft;
         let start = snaps.start(&report, facts.commit);
         let store = start.and_then(|snap| snap.store().ok());
@@ -162,7 +168,8 @@ impl DirectoryCheck<'_> {
         self.snapshots(directory, &report, snaps, facts.commit, live);
         self.received(snaps, &facts, live);
         self.wal_end(wal, &report, snaps, is_written);
-        // A running server has advanced since the database was read.
+        // Do not compare the indexes of a running server. It has advanced since the database was
+        // read.
         if !live {
             self.indexes(directory, &report, &facts);
         }
@@ -211,7 +218,7 @@ impl DirectoryCheck<'_> {
                             }
                         }
                         Ok(None) => {}
-                        Err(_) if is_gone(&file, live) => {}
+                        Err(_) if was_removed_by_server(&file, live) => {}
                         Err(error) => {
                             self.findings.unread(&file, error.reason());
                             found.unread = true;
@@ -249,7 +256,7 @@ impl DirectoryCheck<'_> {
             let structure = match image.and_then(|image| check::check(&*image)) {
                 Ok(structure) => structure,
                 // A running server has renamed the file to `db` since the listing.
-                Err(_) if is_gone(file, live) => continue,
+                Err(_) if was_removed_by_server(file, live) => continue,
                 Err(error) => {
                     self.findings.unread(file, error.reason());
                     continue;
@@ -319,7 +326,7 @@ impl DirectoryCheck<'_> {
         }
     }
 
-    /// A running server has a WAL, so it is elsewhere unless someone has deleted it.
+    /// Reports that a running server has no WAL in `folder`. Its WAL is elsewhere, or was deleted.
     fn running_without_wal(&mut self, folder: &Path) {
         let (severity, what) = if writes_deleted_wal(&self.database_file) {
             (Severity::Damaged, "the WAL was deleted while a server has it open")
@@ -333,15 +340,18 @@ impl DirectoryCheck<'_> {
         self.findings.add(severity, FindingCause::WalMissing, folder, None, what.into());
     }
 
-    /// A WAL that the running server has not locked can be an old copy, and need not fit the database.
+    /// Replaces the findings that the WAL does not fit the database with advice to pass
+    /// `--wal-dir`.
+    ///
+    /// A WAL that the running server has not locked can be an old copy.
     fn excuse_unused_wal(&mut self, folder: &Path) {
         let count = self.findings.0.len();
         self.findings.0.retain(|finding| {
-            finding.severity != Severity::Damaged
-                || !matches!(
-                    finding.cause,
-                    FindingCause::IndexBeyondWal(_) | FindingCause::OtherCluster
-                )
+            let is_mismatch = matches!(
+                finding.cause,
+                FindingCause::IndexBeyondWal(_) | FindingCause::OtherCluster
+            );
+            !(is_mismatch && finding.severity == Severity::Damaged)
         });
         if self.findings.0.len() < count {
             let what = "this WAL does not fit the database, and the running server has not locked \
@@ -356,7 +366,7 @@ impl DirectoryCheck<'_> {
         }
     }
 
-    /// Takes the findings about the WAL alone.
+    /// Records the findings of the WAL's own check, and summarizes the WAL.
     fn log(&mut self, wal: &Wal, mut report: Report) -> (Report, LogFacts) {
         drop_after_io_error(&mut report);
         self.segments = wal.segments().iter().map(|segment| segment.path().to_owned()).collect();
@@ -691,7 +701,7 @@ mod tests {
                 facts,
                 matches_database: false,
             };
-            let (facts, _) = walk.all(&directory, raft, false);
+            let (facts, _) = walk.compare_files(&directory, raft, false);
             let findings = findings.0;
             let messages: Vec<_> = findings.iter().map(ToString::to_string).collect();
             assert_eq!(messages.len(), 1, "{end}: {messages:#?}");

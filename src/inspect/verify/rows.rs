@@ -94,6 +94,8 @@ impl<'i> Rows<'i> {
             }
         };
         if summary.is_some() {
+            // Move bucket `key` to the end, because its summary is compared with `lease` and
+            // `meta`.
             buckets.sort_by_key(|(name, _)| Bucket::named(name) == Some(Bucket::Key));
         }
         let mut complete = true;

@@ -47,9 +47,9 @@ pub(super) fn check(sources: &Sources<'_>, found: &mut Findings) {
 }
 
 fn names(members: &MembersById) -> String {
-    let all: Vec<String> =
+    let labels: Vec<String> =
         members.iter().map(|(id, facts)| format!("{} {id:x}", role(Some(facts)))).collect();
-    if all.is_empty() { "no member".to_owned() } else { all.join(", ") }
+    if labels.is_empty() { "no member".to_owned() } else { labels.join(", ") }
 }
 
 fn has_voter(members: &MembersById) -> bool {
@@ -198,7 +198,8 @@ impl Sources<'_> {
         let own = self.own;
         let is_learner_in_store = after.get(&own).is_some_and(|facts| facts.is_learner);
         let is_voter_in_raft = voters.get(&own).is_some_and(|facts| !facts.is_learner);
-        if !after.contains_key(&own) && !self.own_is_removed() && !store.removed.contains(&own) {
+        let was_removed = self.own_is_removed() || store.removed.contains(&own);
+        if !after.contains_key(&own) && !was_removed {
             let what = format!(
                 "expected this member ({own:x}) in the v2 store, found {}: etcd 3.5 and older \
                  panic",

@@ -110,8 +110,8 @@ fn classify(
     if let Some(key) = key {
         let defects = validate(Some(&key), object);
         if !defects.is_empty() {
-            let all: Vec<_> = defects.iter().map(ToString::to_string).collect();
-            return (AuditState::Damaged, Some(all.join("; ")));
+            let messages: Vec<_> = defects.iter().map(ToString::to_string).collect();
+            return (AuditState::Damaged, Some(messages.join("; ")));
         }
         let api_version = object["apiVersion"].as_str().unwrap_or_default();
         if !decoder.is_configured_for(&key, api_version, [&pair.key, &pair.value]) {

@@ -120,9 +120,10 @@ impl CandidateKeys<'_> {
     }
 }
 
-/// A part of a command line that may be meant to leave out other keys than it does.
+/// An argument that may be a mistyped exclusion, so that keys which the user wants to leave out
+/// stay selected.
 pub(crate) struct Suspect {
-    /// The exclusion that it is, if any. One key that this matches ends the suspicion.
+    /// The argument as an exclusion, if it is one. If this matches any key, it is no mistake.
     pub(crate) exclusion: Option<Glob>,
     /// The exclusions that it may stand for, the most likely first. Their case does not matter.
     pub(crate) meanings: Vec<Glob>,
@@ -174,15 +175,17 @@ impl ExclusionSearch<'_> {
         let mut found =
             ExclusionEvidence { is_used: vec![false; self.suspects.len()], misses: Vec::new() };
         for &keys in all_keys {
-            // The first key under a prefix settles it, and the pass would read all the others.
+            // Probe a plain exclusion on its own, because its first key settles it. The shared pass
+            // would read all the other keys under its prefix too.
             let (alone, shared): (Vec<_>, Vec<_>) =
-                self.unused(&found).partition(|(_, it)| keys.can_seek() && it.is_plain());
+                self.unused(&found).partition(|(_, glob)| keys.can_seek() && glob.is_plain());
             self.probe_each(keys, &alone, &mut found);
             if let Err(error) = self.pass(keys, &shared, &mut found) {
                 if shared.is_empty() {
                     return Err(error);
                 }
-                // The user may be unable to read only what some of the exclusions cover.
+                // The user may lack permission only for excluded keys. Probe each exclusion on its
+                // own, and repeat the pass without them.
                 self.probe_each(keys, &shared, &mut found);
                 self.pass(keys, &[], &mut found)?;
             }
@@ -197,6 +200,7 @@ impl ExclusionSearch<'_> {
         unused.filter_map(|(at, suspect)| Some((at, suspect.exclusion.as_ref()?)))
     }
 
+    /// Marks each exclusion as used if it matches a key, or if its keys cannot be read.
     fn probe_each(
         &self,
         keys: CandidateKeys<'_>,
@@ -230,7 +234,7 @@ impl ExclusionSearch<'_> {
         let set = GlobSet::new(globs, |at| matches!(patterns[at].0, Wanted::Meaning(_)));
         let area = self.area(&patterns, !exclusions.is_empty());
         let mut is_open = vec![true; patterns.len()];
-        let mut open = patterns.len();
+        let mut open_count = patterns.len();
         let mut positions_of = vec![Vec::new(); self.suspects.len()];
         for (position, (wanted, _)) in patterns.iter().enumerate() {
             positions_of[wanted.suspect()].push(position);
@@ -244,11 +248,11 @@ impl ExclusionSearch<'_> {
                 for &other in &positions_of[wanted.suspect()] {
                     if is_open[other] && wanted.settles(patterns[other].0) {
                         is_open[other] = false;
-                        open -= 1;
+                        open_count -= 1;
                     }
                 }
             }
-            if open == 0 { ControlFlow::Break(()) } else { ControlFlow::Continue(()) }
+            if open_count == 0 { ControlFlow::Break(()) } else { ControlFlow::Continue(()) }
         })?;
         Ok(())
     }

@@ -112,9 +112,11 @@ impl<'a> ClientTracker<'a> {
         self.take(value, if is_create { Predecessor::Absent } else { Predecessor::Logged })
     }
 
+    /// Resets the state if `key` differs from the previous key.
     fn select(&mut self, key: &[u8]) {
         if key != self.key {
-            (self.key, self.state) = (key.to_vec(), KeyState::default());
+            self.key = key.to_vec();
+            self.state = KeyState::default();
         }
     }
 
@@ -129,7 +131,8 @@ impl<'a> ClientTracker<'a> {
         Some(match decoded? {
             Ok(decoded) => state.add(&decoded.object["metadata"], predecessor),
             Err(error) => {
-                // The next value would seem to add the entries of this one.
+                // Forget the earlier entries. Otherwise the next value would seem to add the
+                // entries of this unreadable one.
                 state.entries.clear();
                 let is_encrypted = error.is_encrypted();
                 Err(if is_encrypted { UnknownClient::Encrypted } else { UnknownClient::Damaged })
@@ -139,13 +142,14 @@ impl<'a> ClientTracker<'a> {
 }
 
 impl KeyState {
+    /// Records the `managedFields` of the next value, and returns the client that wrote it.
     fn add(
         &mut self,
         metadata: &Value,
         predecessor: Predecessor,
     ) -> Result<KubernetesClient, UnknownClient> {
         let uid = text(metadata, "uid");
-        let is_known = self.entries.contains_key(&uid);
+        let has_seen_uid = self.entries.contains_key(&uid);
         let seen = self.entries.entry(uid).or_default();
         let entries = metadata["managedFields"].as_array().into_iter().flatten().map(|entry| {
             let [manager, operation, subresource, time] =
@@ -158,7 +162,7 @@ impl KeyState {
             .filter(|entry| entry.manager != "before-first-apply")
             .filter(|entry| seen.insert(entry.clone()))
             .collect();
-        let client = match (predecessor, is_known) {
+        let client = match (predecessor, has_seen_uid) {
             (Predecessor::Absent, true) => Err(UnknownClient::WrittenBack),
             (Predecessor::Absent, false) if self.deleted_unseen => {
                 Err(UnknownClient::MayBeRestored)
@@ -170,12 +174,13 @@ impl KeyState {
         };
         let times = new.iter().map(|entry| &entry.time);
         self.latest_time = times.fold(&self.latest_time, Ord::max).clone();
-        if predecessor == Predecessor::Logged && !is_known {
+        if predecessor == Predecessor::Logged && !has_seen_uid {
             self.unseen_through.clone_from(&self.latest_time);
         }
         client
     }
 
+    /// Picks the writer from the entries that no earlier value has.
     fn choose(&self, new: &[KubernetesClient]) -> Result<KubernetesClient, UnknownClient> {
         match new {
             [] => Err(UnknownClient::NoEntry),

@@ -10,7 +10,8 @@ pub(crate) fn map_pairs<R: Send, E>(
     pairs: impl Iterator<Item = Result<KeyValue, E>>,
     work: impl Fn(KeyValue, &mut Vec<u8>) -> R + Sync,
 ) -> impl Iterator<Item = Result<(R, Vec<u8>), E>> {
-    // Each waiting pair of a sparse selection would otherwise keep a whole response in memory.
+    // Copy bytes that share a buffer. Otherwise each waiting pair of a sparse selection would keep
+    // a whole response in memory.
     let own = |bytes: Bytes| if bytes.is_unique() { bytes } else { Bytes::copy_from_slice(&bytes) };
     let pairs = pairs.map(move |pair| {
         pair.map(|pair| KeyValue { key: own(pair.key), value: own(pair.value), ..pair })

@@ -76,7 +76,7 @@ impl Budget {
         let mut length = first_prefix;
         while text.len() > 2 * length {
             let before = self.spent();
-            // A match at the end of the prefix may depend on the character that follows it.
+            // Ignore a match at the end of the prefix, because it may depend on the next character.
             if regex.shortest_match(&text[..length]).is_some_and(|end| end + 4 < length) {
                 return Ok(true);
             }

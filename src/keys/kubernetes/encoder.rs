@@ -209,7 +209,8 @@ impl Encoder<'_> {
         let prints_null = matches!(element, Element::Time | Element::MicroTime | Element::Json);
         match (field.shape, value) {
             (Shape::Value, Value::Null) if prints_null => put_bytes(number, &[], out),
-            // An empty message would set a pointer, and so make `deletionTimestamp: null` a deletion.
+            // Omit any other null. An empty message would set a pointer, and so make
+            // `deletionTimestamp: null` a deletion.
             (_, Value::Null) => {}
             (Shape::Value | Shape::Pointer, _) => {
                 self.element(number, element, value, path, out)?
@@ -303,16 +304,21 @@ fn put_leaf(number: u32, element: Element, value: &Value, out: &mut Vec<u8>) -> 
             let time = Timestamp::parse_rfc3339(value.as_str()?)?;
             let nanoseconds = time.subsec_nanos();
             let is_exact = element == Element::MicroTime && nanoseconds.is_multiple_of(1000);
-            (nanoseconds == 0 || is_exact).then_some(())?;
+            if nanoseconds != 0 && !is_exact {
+                return None;
+            }
             put_int(1, time.unix_seconds(), &mut body);
             put_int(2, nanoseconds.into(), &mut body);
             put_bytes(number, &body, out);
         }
         Element::Quantity => {
             let text = value.as_str().map_or_else(|| value.to_string(), str::to_owned);
-            // Only Go's JSON decoder removes spaces.
             let has_number = text.trim_start_matches(['+', '-', '.']).starts_with(char::is_numeric);
-            (has_number && !text.contains(' ') && QUANTITY.is_match(&text)).then_some(())?;
+            // Reject spaces, because only Go's JSON decoder removes them.
+            let is_valid = has_number && !text.contains(' ') && QUANTITY.is_match(&text);
+            if !is_valid {
+                return None;
+            }
             put_bytes(1, text.as_bytes(), &mut body);
             put_bytes(number, &body, out);
         }

@@ -114,21 +114,28 @@ pub(crate) fn validate(key: Option<&ObjectKey<'_>>, object: &Value) -> Vec<Objec
 }
 
 fn check_type(key: &ObjectKey<'_>, api_version: &str, kind: &str) -> Vec<ObjectDefect> {
-    let is_named = ResourceName::new(kind).matches(key);
+    let kind_matches_key = ResourceName::new(kind).matches(key);
     let (has_version, has_kind) = match key.group {
         // Only its CRD knows the kind of a custom resource.
         Some(group) => (
             api_version.as_bytes().starts_with(&[group, b"/"].concat()),
-            is_named || !matches!(group, b"apiextensions.k8s.io" | b"apiregistration.k8s.io"),
+            kind_matches_key
+                || !matches!(group, b"apiextensions.k8s.io" | b"apiregistration.k8s.io"),
         ),
         None => {
             let is_foreign =
-                is_named && is_served(key) && !SCHEMA.group_has_kind(api_version, kind);
-            (VERSION.is_match(api_version) && !is_foreign, is_named)
+                kind_matches_key && is_served(key) && !SCHEMA.group_has_kind(api_version, kind);
+            (VERSION.is_match(api_version) && !is_foreign, kind_matches_key)
         }
     };
-    let checks = [(has_version, ObjectDefect::ApiVersion), (has_kind, ObjectDefect::Kind)];
-    checks.into_iter().filter(|(is_right, _)| !is_right).map(|(_, defect)| defect).collect()
+    let mut defects = Vec::new();
+    if !has_version {
+        defects.push(ObjectDefect::ApiVersion);
+    }
+    if !has_kind {
+        defects.push(ObjectDefect::Kind);
+    }
+    defects
 }
 
 fn check_name(key: Option<&ObjectKey<'_>>, name: &str) -> Option<ObjectDefect> {

@@ -226,7 +226,8 @@ impl<'s> RestoreTarget<'s> {
         match self.storage.open(&self.db(), Open::Read) {
             Ok(db) => match db.try_lock(Lock::DatabaseShared) {
                 Ok(false) => Occupant::Running,
-                // An empty file may belong to a running restore that has not taken the lock yet.
+                // Do not call an empty file interrupted, because a running restore may not have
+                // taken its lock yet.
                 Ok(true) if db.length().is_ok_and(|length| length == 0) => Occupant::Begun,
                 Ok(true) if db.is_current().unwrap_or(false) => Occupant::Interrupted,
                 // The other restore just finished or cleaned up.

@@ -29,7 +29,8 @@ pub(crate) struct GrantOrder {
 }
 
 impl GrantOrder {
-    /// Examines a permitted request. `auth` is the state just before it.
+    /// Returns an ambiguity if `request` is a grant whose effect depends on the order of the role's
+    /// permissions. The request must be permitted, and `auth` is the state just before it.
     pub(crate) fn observe(
         &mut self,
         auth: &AuthState,
@@ -49,7 +50,10 @@ impl GrantOrder {
         let reduces_access = new.perm_type != Type::Readwrite as i32
             && same_start()
                 .any(|old| old.range_end == new.range_end && old.perm_type != new.perm_type);
-        (reduces_access && self.diverged.contains(&start))
-            .then_some(Ambiguity::GrantOrder { role: start.0, key: start.1 })
+        if !reduces_access || !self.diverged.contains(&start) {
+            return None;
+        }
+        let (role, key) = start;
+        Some(Ambiguity::GrantOrder { role, key })
     }
 }

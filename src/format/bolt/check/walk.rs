@@ -74,17 +74,18 @@ impl<'w, 'i> Walk<'w, 'i> {
     fn add(
         &mut self,
         task: &Task,
-        own_page: bool,
+        faulty: FaultyPage,
         element: Option<usize>,
         byte: u64,
         wrong: Problem,
     ) {
         let mut path = task.path.clone();
-        let page = if own_page {
-            path.push(task.id);
-            task.id
-        } else {
-            task.from.0
+        let page = match faulty {
+            FaultyPage::Own => {
+                path.push(task.id);
+                task.id
+            }
+            FaultyPage::Parent => task.from.0,
         };
         self.findings.push(Finding {
             page: Some(page),
@@ -98,7 +99,7 @@ impl<'w, 'i> Walk<'w, 'i> {
     }
 
     fn report_reference(&mut self, task: &Task, wrong: Problem) {
-        self.add(task, false, task.from.1, task.from.2, wrong);
+        self.add(task, FaultyPage::Parent, task.from.1, task.from.2, wrong);
     }
 
     /// Checks one page.
@@ -144,18 +145,30 @@ impl<'w, 'i> Walk<'w, 'i> {
             Err(Fault::BeyondHighWater { .. }) => return Ok(()),
             Err(fault) => {
                 let (byte, _, _) = fault.describe();
-                self.add(task, true, None, offset.saturating_add(byte), Problem::Page(fault));
+                self.add(
+                    task,
+                    FaultyPage::Own,
+                    None,
+                    offset.saturating_add(byte),
+                    Problem::Page(fault),
+                );
                 return Ok(());
             }
         };
         let overflow = u64::from(page.header().overflow);
         if overflow > 0 && id < hwm && id.0 + overflow >= hwm.0 {
             let fault = Fault::Overflow { overflow: page.header().overflow, hwm };
-            self.add(task, true, None, offset + 12, Problem::Page(fault));
+            self.add(task, FaultyPage::Own, None, offset + 12, Problem::Page(fault));
         }
         for shared in id.0 + 1..=id.0 + overflow {
             if self.marks.set(shared, REACHABLE) {
-                self.add(task, true, None, offset + 12, Problem::Overlap { shared: Pgid(shared) });
+                self.add(
+                    task,
+                    FaultyPage::Own,
+                    None,
+                    offset + 12,
+                    Problem::Overlap { shared: Pgid(shared) },
+                );
             }
         }
         let header = *page.header();
@@ -164,14 +177,14 @@ impl<'w, 'i> Walk<'w, 'i> {
             Ok(page) => page,
             Err(fault) => {
                 let (byte, _, _) = fault.describe();
-                self.add(task, true, None, at + byte, Problem::Page(fault));
+                self.add(task, FaultyPage::Own, None, at + byte, Problem::Page(fault));
                 return Ok(());
             }
         };
-        if page.count() == 0
-            && (!task.path.is_empty() && self.below_branch(task) || !page.is_leaf())
-        {
-            self.add(task, true, None, at + 10, Problem::NoElements);
+        // Only a leaf that is the root of a bucket may be empty.
+        let is_child = !task.path.is_empty() && self.below_branch(task);
+        if page.count() == 0 && (is_child || !page.is_leaf()) {
+            self.add(task, FaultyPage::Own, None, at + 10, Problem::NoElements);
         }
         if page.is_leaf() {
             self.check_leaf(task, &page, false, on_found);
@@ -222,8 +235,9 @@ impl<'w, 'i> Walk<'w, 'i> {
         on_found(Found::Leaf(task, page));
     }
 
+    /// Adds a finding about an element. `inline` is true if the element is in an inline bucket.
     fn report(&mut self, task: &Task, inline: bool, element: usize, byte: u64, wrong: Problem) {
-        self.add(task, true, Some(element), byte, wrong);
+        self.add(task, FaultyPage::Own, Some(element), byte, wrong);
         if let Some(last) = self.findings.last_mut() {
             last.inline = inline;
         }
@@ -295,6 +309,15 @@ impl<'w, 'i> Walk<'w, 'i> {
         }
         keys.end(task, &mut |index, byte, wrong| self.report(task, false, index, byte, wrong));
     }
+}
+
+/// The page that a finding is about.
+#[derive(Clone, Copy)]
+enum FaultyPage {
+    /// The page of the task.
+    Own,
+    /// The page that refers to it.
+    Parent,
 }
 
 /// Checks the layout and order of one page's keys as they are visited.

@@ -47,7 +47,7 @@ fn every_pass_sees_the_same_records_of_a_growing_file() {
             |end: usize| end <= written || end <= length && is_zero(&segment[written..end]);
         let complete = ends.iter().filter(|end| is_complete(**end)).count();
 
-        let log = Log::of(open(&path)).pinned(true);
+        let log = Log::of(open(&path)).pin_end(true);
         for _ in 0..3 {
             written = random.usize(written..=segment.len());
             file.write_all_at(&segment[..written], 0).unwrap();
@@ -95,6 +95,6 @@ fn damage_before_the_end_of_a_live_log_is_still_found() {
     let dir = tempfile::tempdir().unwrap();
     segment[2048..2560].fill(0);
     fs::write(dir.path().join(NAME), segment).unwrap();
-    let log = Log::of(open(&dir.path().join(NAME))).pinned(true);
+    let log = Log::of(open(&dir.path().join(NAME))).pin_end(true);
     assert!(!log.verdict().has_all_entries());
 }

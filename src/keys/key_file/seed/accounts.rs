@@ -50,7 +50,7 @@ pub(super) fn role(entry: &YamlEntry) -> Result<SeedRole, Error> {
     let mut invalid_ranges = Vec::new();
     for node in entry.value.items() {
         let permission = permission(node)?;
-        // A second grant for a range would replace the first.
+        // Reject a second grant for a range, because it would replace the first.
         let range = (permission.key.clone(), permission.range_end.clone());
         if let Some(first) = lines.insert(range, node.line) {
             return Err(node.error(format!(

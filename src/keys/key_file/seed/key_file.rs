@@ -44,9 +44,12 @@ impl KeyFile {
         if !path.is_file() || !matches!(read(), io::Result::Ok(1..)) {
             return false;
         }
-        // The probe may end inside a character.
-        let is_utf8 = str::from_utf8(&head).err().is_none_or(|error| error.error_len().is_none());
-        crate::base::text::is_utf16(&head) || is_utf8 && !head.contains(&0)
+        let is_utf8 = match str::from_utf8(&head) {
+            Ok(_) => true,
+            // Accept an incomplete last character, because the probe may end inside one.
+            Err(error) => error.error_len().is_none(),
+        };
+        crate::base::text::is_utf16(&head) || (is_utf8 && !head.contains(&0))
     }
 
     /// Reads a file that is not compressed.

@@ -48,7 +48,8 @@ pub(crate) fn clean(object: &mut ManifestObject, has_unknown_fields: bool) -> Ve
     }
     warnings.extend(clean_spec(object).map(str::to_owned));
     object.remove("/metadata/annotations", &STATE_ANNOTATIONS);
-    // A new owner has a new UID, so the garbage collector would act on an old owner reference.
+    // Keep only the metadata that a user writes. Owner references go too: a new owner has a new
+    // UID, so the garbage collector would act on an old reference.
     if let Some(Value::Object(metadata)) = object.0.get_mut("metadata") {
         metadata.retain(|name, value| {
             matches!(name.as_str(), "name" | "namespace" | "labels" | "annotations")
@@ -72,7 +73,8 @@ fn clean_spec(object: &mut ManifestObject) -> Option<&'static str> {
         }
         "Namespace" => object.remove("", &["spec"]),
         "PersistentVolume" => {
-            // The name reserves the volume for its claim. With the old UID, it would be reclaimed.
+            // Keep the claim's name, which reserves the volume. Remove its UID, because a volume
+            // with the old UID would be reclaimed.
             object.remove("/spec/claimRef", &["uid", "resourceVersion"]);
             if object.text("/spec/persistentVolumeReclaimPolicy") == "Delete" {
                 return Some(
@@ -97,7 +99,8 @@ fn clean_spec(object: &mut ManifestObject) -> Option<&'static str> {
         }
         "Service" => return clean_service(object),
         "StatefulSet" => {
-            // The API server adds these on reading. Server-side apply compares the whole list.
+            // Add the fields that the API server adds on reading, because server-side apply
+            // compares the whole list.
             for claim in maps(object.0.pointer_mut("/spec/volumeClaimTemplates")) {
                 claim.insert("apiVersion".into(), "v1".into());
                 claim.insert("kind".into(), "PersistentVolumeClaim".into());
