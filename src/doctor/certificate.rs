@@ -128,7 +128,8 @@ pub(super) fn defects(
     }
     let missing = required.usages.iter().filter(|usage| !chain.allows(**usage));
     defects.extend(missing.copied().map(Defect::MissingUsage));
-    // Validation stops at the first problem, so it would only repeat one of the defects above.
+    // Skip the validation after a fatal defect. It stops at the first problem, so it would only
+    // repeat that defect.
     if !defects.iter().any(Defect::is_fatal) {
         defects.extend(authority_defect(chain, required, now));
     }
@@ -146,7 +147,8 @@ fn authority_defect(
     let Some((roots, usage)) = required.roots.zip(required.usages.first()) else {
         return Expiry::if_due(chain.intermediate_expiry()?, now).map(Defect::AuthorityExpiry);
     };
-    // A validation in the future finds the CA that this chain needs, and ignores retired ones.
+    // Also validate at a time in the near future. That finds the expiry of the CA that this chain
+    // needs, and ignores retired ones.
     let soon = (now + WARNING_PERIOD).min(chain.leaf.not_after - 1);
     let distrust = [now, soon].iter().find_map(|time| chain.verify(roots, *usage, *time).err())?;
     Some(match distrust {

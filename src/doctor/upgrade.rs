@@ -48,7 +48,7 @@ pub(super) struct Flags {
 }
 
 pub(super) fn find_flags(line: &EtcdCommandLine, target: EtcdVersion) -> Flags {
-    // No release had a flag with one of these characters.
+    // Skip a name with one of these characters, because no release had such a flag.
     let flags = line.flags().filter(|(name, _)| !name.contains(['_', '.']));
     let removed = flags.filter_map(|(name, value)| legacy::removed_by(target.minor(), name, value));
     Flags {

@@ -22,7 +22,8 @@ const RECENT: &str = "during the sample";
 
 /// The limit of etcd's own alert, in seconds.
 const MAX_ROUND_TRIP: f64 = 0.15;
-/// etcd records a moving average, whose first value includes the wait for the peer to start.
+/// With fewer round trips, a link is not judged. etcd records a moving average, whose first value
+/// includes the wait for the peer to start.
 const MIN_ROUND_TRIPS: u64 = 4;
 const HEAVY_BYTES_PER_SECOND: f64 = 10e6;
 const LARGE_REPLY_BYTES: u64 = 256 << 10;
@@ -70,8 +71,8 @@ fn leader_changes(
     now: i64,
 ) -> Option<(bool, u64, String)> {
     let metrics = member.metrics.as_ref()?;
-    // The counter includes the first leader. It also rises when a member that was cut off finds
-    // the same leader again, which takes no new term.
+    // Cap the counter at the term, because it also rises when a member that was cut off finds the
+    // same leader again. Then subtract the first leader, which it includes.
     let seen = (metrics.value(LEADER_CHANGES)? as u64).min(state.status.raft_term);
     let total = seen.saturating_sub(1);
     let recent = metrics.sample().map(|sample| (sample, sample.increase(LEADER_CHANGES, &[])));
@@ -124,9 +125,10 @@ pub(super) fn closed_peer_port(
     peer: &SurveyedMember,
 ) -> Option<ClusterFinding> {
     let leader = survey.member(survey.leader()?.1)?;
-    let sample = leader.sample().filter(|it| it.link(peer.id) == [false; 2])?;
+    let sample = leader.sample().filter(|it| it.is_never_linked(peer.id))?;
     let [_, failures] = sample.values(FAILED_TRANSFERS, &[("To", &format!("{:x}", peer.id))]);
-    // A frozen member has no link either, but it sends nothing, and its port accepts connections.
+    // A missing link is not enough, because a frozen member has none either. Require a closed port
+    // or a message from the member, which a frozen one does not show.
     let is_closed = failures > 0.0 && matches!(peer.peer_port.connection, Some(Err(_)));
     if !is_closed && !sample.has_heard(peer.id) {
         return None;
@@ -178,7 +180,8 @@ fn round_trips(
 
 fn slow_link(member: &SurveyedMember, peer: &SurveyedMember) -> Option<String> {
     let (trips, period) = round_trips(member, peer)?;
-    // One outage can raise the mean, so most round trips must be in a slow bucket too.
+    // Require three quarters of the round trips to be in a slow bucket too, because one outage can
+    // raise the mean.
     let is_steady = 4 * trips.count_above(MAX_ROUND_TRIP / 2.0) > 3 * trips.count;
     let seconds = trips.mean().filter(|mean| *mean > MAX_ROUND_TRIP)?;
     if !is_steady {
@@ -195,26 +198,26 @@ pub(super) fn peer_links(survey: &ClusterSurvey, now: i64) -> Vec<ClusterFinding
             "no second member is reachable",
         )];
     }
-    // The members need a moment to dial one that has just started.
-    let is_new = |member: &SurveyedMember| {
+    // Ignore a member that has just started, because the others need a moment to dial it.
+    let has_just_started = |member: &SurveyedMember| {
         let uptime = member.metrics.as_ref().and_then(|metrics| metrics.uptime(now));
         uptime.is_some_and(|uptime| uptime.is_under(15))
     };
     let mut missing = Vec::new();
     let mut slow = Vec::new();
-    let mut is_timed = true;
+    let mut has_recent_latency = true;
     for (member, sample) in survey.samples() {
-        // The reachability check covers the links to the other members.
+        // Consider only the reachable peers. The reachability check covers the others.
         let peers = survey.reachable().map(|(peer, _)| peer).filter(|peer| peer.id != member.id);
-        let peers = peers.filter(|peer| !is_new(member) && !is_new(peer));
-        let (down, up): (Vec<_>, Vec<_>) = peers.partition(|it| sample.link(it.id) == [false; 2]);
+        let peers = peers.filter(|peer| !has_just_started(member) && !has_just_started(peer));
+        let (down, up): (Vec<_>, Vec<_>) = peers.partition(|it| sample.is_never_linked(it.id));
         if !down.is_empty() {
             missing.push(format!("{} has no peer connection to {}", member.name, names(&down)));
         } else if let Some(leader) = unheard_leader(survey, member) {
             missing
                 .push(format!("{} receives nothing from the leader {}", member.name, leader.name));
         }
-        is_timed &= up
+        has_recent_latency &= up
             .iter()
             .all(|peer| round_trips(member, peer).is_some_and(|(_, period)| period == RECENT));
         let running = up.iter().filter(|it| !is_paused(survey, member) && !is_paused(survey, it));
@@ -232,7 +235,7 @@ pub(super) fn peer_links(survey: &ClusterSurvey, now: i64) -> Vec<ClusterFinding
         findings.push(warning(format!("round trips are slow: {}", slow.join(", "))).hint(hint));
     }
     if findings.is_empty() {
-        let message = if is_timed {
+        let message = if has_recent_latency {
             "no member reports a missing or slow link"
         } else {
             "no member reports a missing link; the present latency needs --sample 35s"
@@ -243,8 +246,9 @@ pub(super) fn peer_links(survey: &ClusterSurvey, now: i64) -> Vec<ClusterFinding
 }
 
 pub(super) fn load(survey: &ClusterSurvey) -> ClusterFinding {
-    // One slow member delays the requests of all members, and another check names it.
-    let is_explained = survey.leader().is_none()
+    // Do not report slow requests without a leader, or with a slow member. Either delays the
+    // requests of all members, and another check names it.
+    let has_known_delay = survey.leader().is_none()
         || survey.members.iter().any(|it| is_paused(survey, it) || slowness(it).is_some());
     let mut problems = Vec::new();
     let mut has_heavy_reads = false;
@@ -252,7 +256,7 @@ pub(super) fn load(survey: &ClusterSurvey) -> ClusterFinding {
         let mut problem = heavy_reads(sample);
         if problem.is_some() {
             has_heavy_reads = true;
-        } else if !is_explained && survey.is_active(member) {
+        } else if !has_known_delay && survey.is_active(member) {
             problem = slow_requests(sample);
         }
         if let Some(problem) = problem {

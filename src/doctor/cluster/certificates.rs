@@ -20,7 +20,8 @@ pub(crate) struct LocalCertificates {
 }
 
 impl LocalCertificates {
-    /// Leaves out a file that is unusable, because the client reports that when it connects.
+    /// Reads both files. An unusable one is left out, because the client reports it when it
+    /// connects.
     pub(crate) fn read(certificate: Option<&Path>, authorities: Option<&Path>) -> Self {
         let roots = |path| Roots::from_pem(&PemFile::read(path).ok()?).ok();
         Self {
@@ -73,7 +74,8 @@ impl LocalCertificates {
             findings.push(problem.about(&subject));
         }
         if let Some((path, chain)) = &self.client {
-            // The members may trust another CA for their clients than the one that signed them.
+            // Do not check the issuer. The members may trust another CA for their clients than the
+            // one that signed their own certificates.
             let required =
                 Requirements { usages: &[CertificateUsage::Client], ..Requirements::default() };
             let mut found = defects(chain, required, now);

@@ -151,7 +151,7 @@ pub(crate) fn most_urgent(findings: &[ClusterFinding]) -> Option<&ClusterFinding
         findings.iter().filter(|it| it.cause.is_some_and(test)).min_by_key(|it| urgency(it))
     };
     let worst = first(|_| true)?;
-    // A fault of the network is only a warning, but it can explain these errors.
+    // Prefer a fault of the network to these errors. It is only a warning, but it can explain them.
     match worst.cause {
         Some(NoLeader | ReadTimeout | SlowSync) => {
             first(|it| matches!(it, WrongPeerUrl | BadPeerLink)).or(Some(worst))
@@ -170,7 +170,8 @@ pub(super) fn note_unchecked(
     finding
 }
 
-/// The bypasses of a release matter only if authentication is on.
+/// Reports that it is unknown whether authentication is on, and so whether the known bypasses of a
+/// release matter.
 fn unknown_authentication(survey: &ClusterSurvey) -> Option<ClusterFinding> {
     let reason = survey.authentication_gap.as_ref()?;
     let message = format!(
@@ -239,7 +240,8 @@ fn alarms(survey: &ClusterSurvey) -> Vec<ClusterFinding> {
     let mut findings = Vec::from_iter(integrity::corrupt_alarm(survey));
     findings.extend(space::nospace_alarm(survey));
     if findings.is_empty() {
-        // A member without a leader does not learn of new alarms.
+        // Without a leader, name the unreachable members as unchecked. The others then do not learn
+        // of new alarms.
         let unknown = if survey.leader().is_some() { Vec::new() } else { survey.unreachable() };
         findings.push(note_unchecked(
             ClusterFinding::new(ClusterCheck::Alarms, DoctorSeverity::Ok, "none"),

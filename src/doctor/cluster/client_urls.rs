@@ -66,7 +66,8 @@ async fn judge(
     let all = || topology.members.iter();
     let owners: Vec<_> = all().filter(|each| advertises(each, url)).collect();
     if let [first, _, ..] = owners[..] {
-        // Every owner reports the same spelling, so that the URL appears once.
+        // Use the first owner's spelling, so that all owners give the same message, which then
+        // appears once.
         let url = first.client_ur_ls.iter().find(|own| same_address(own, url)).map_or(url, |it| it);
         let names: Vec<_> = owners.into_iter().map(display_name).collect();
         return Verdict::Wrong(format!("{url} is shared by {}", names.join(", ")));

@@ -228,7 +228,8 @@ impl<'a> Run<'a> {
         for member in members.values() {
             match key_hash(self.client, member, revision, is_idle).await {
                 Ok(hash) => hashes.extend(hash.map(|hash| (member.id, hash))),
-                // A member that was stalled before is no reason to spare the others.
+                // If a working member times out, it may still be hashing. Stop the comparison, so
+                // that no other member is blocked as well.
                 Err(failure) if failure.is_busy && !is_stalled(member) => {
                     self.give_up_on(member, failure);
                     self.members.clear();

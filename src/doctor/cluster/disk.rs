@@ -93,7 +93,8 @@ fn describe_slow_writes(
 fn takes_part_in_raft(survey: &ClusterSurvey, member: &SurveyedMember, sample: Sample<'_>) -> bool {
     let is_heard =
         survey.samples().any(|(peer, it)| peer.id != member.id && it.has_heard(member.id));
-    // The messages may be lost on their way. The sender's counter includes the keepalives.
+    // Also look at the sender's counter, because the messages may be lost on their way. That
+    // counter includes the keepalives, so it must exceed them.
     let keepalives = 2.0 * (sample.seconds / KEEPALIVE_INTERVAL).ceil() * KEEPALIVE_BYTES;
     let has_sent_to = |peer: &SurveyedMember| {
         let id = format!("{:x}", peer.id);
@@ -105,8 +106,9 @@ fn takes_part_in_raft(survey: &ClusterSurvey, member: &SurveyedMember, sample: S
 /// Returns whether writes made no progress. etcd records an fsync only when it ends.
 fn is_stuck(survey: &ClusterSurvey, member: &SurveyedMember, state: &State) -> bool {
     let Some(sample) = member.sample() else { return false };
-    // A proposal that gets no reply stays pending until its timeout, also on an idle member. A
-    // linearizable read needs the loop that syncs the WAL, so it rules out a stuck disk.
+    // Pending proposals alone prove nothing: one that gets no reply stays pending until its
+    // timeout. A linearizable read or a raft message rules out a stuck disk, because both need the
+    // loop that syncs the WAL.
     if state.peers.read == Some(Ok(())) || takes_part_in_raft(survey, member, sample) {
         return false;
     }
@@ -129,7 +131,7 @@ fn is_hung(survey: &ClusterSurvey, member: &SurveyedMember, state: &State) -> bo
     let others = || survey.samples().filter(|(other, _)| survey.is_active(other)).map(|(_, it)| it);
     let id = format!("{:x}", member.id);
     let is_stable = |other: Sample<'_>| {
-        other.link(member.id) == [true; 2]
+        other.is_always_linked(member.id)
             && other.increase("etcd_network_disconnected_peers_total", &[("Remote", &id)]) == 0
     };
     let is_deposed = survey.leader().is_some_and(|(term, _)| state.status.raft_term < term);
@@ -166,7 +168,8 @@ fn stalls(member: &SurveyedMember, now: i64) -> Option<(String, bool)> {
 pub(super) fn fsync(survey: &ClusterSurvey, now: i64) -> Vec<ClusterFinding> {
     let warning =
         |message| ClusterFinding::new(ClusterCheck::Fsync, DoctorSeverity::Warning, message);
-    // A pause of the process lengthens its fsyncs too, so they say nothing about its disk.
+    // Leave out the paused members. A pause lengthens the fsyncs too, so they say nothing about the
+    // disk.
     let judged: Vec<_> =
         survey.members.iter().filter(|member| !is_paused(survey, member)).collect();
     let mut findings = Vec::new();
@@ -200,7 +203,7 @@ fn past_slowness(member: &SurveyedMember, now: i64) -> Option<String> {
     Some(format!("p99 is {:.1} ms on {} since its start", seconds * 1000.0, member.name))
 }
 
-/// The other members make progress, so the fault is on these.
+/// Reports the members that write nothing while the others make progress.
 fn hung_disks(survey: &ClusterSurvey) -> Option<ClusterFinding> {
     let names = names_where(survey, |member, state| is_hung(survey, member, state))?;
     let message = format!(
@@ -211,7 +214,8 @@ fn hung_disks(survey: &ClusterSurvey) -> Option<ClusterFinding> {
     ))
 }
 
-/// This is only a warning, because the cause can be on another member.
+/// Reports the members whose writes wait. This is only a warning, because the cause can be on
+/// another member.
 fn waiting_writes(survey: &ClusterSurvey) -> Option<ClusterFinding> {
     let names = names_where(survey, |member, state| is_stuck(survey, member, state))?;
     let message =
@@ -222,7 +226,8 @@ fn waiting_writes(survey: &ClusterSurvey) -> Option<ClusterFinding> {
 
 /// Reports a cluster that commits nothing, although its members run and no disk is stuck.
 fn stalled_replication(survey: &ClusterSurvey) -> Option<ClusterFinding> {
-    // Only the probe tells such a cluster from an idle one with an unanswered proposal.
+    // A working raft probe rules this out. The metrics alone look the same for an idle cluster with
+    // an unanswered proposal.
     if survey.voter_ids().len() < 2
         || survey.reachable().any(|(_, state)| state.peers.probe == Some(Liveness::Works))
         || survey.samples().any(|(_, sample)| sample.increase(COMMITTED, &[]) > 0)

@@ -23,7 +23,8 @@ impl DowngradeState {
     pub(super) fn warning(&self) -> Option<ClusterFinding> {
         let Self::InProgress { target } = self else { return None };
         let (message, hint) = match target {
-            // Only a cluster that has since moved to 3.6 reports this target.
+            // Advise only a cancellation. A cluster reports this target only if it has since moved
+            // to 3.6.
             Some(target) if target.minor() <= 4 => (
                 format!("a downgrade to {target} is in progress"),
                 "end it with `ekctl downgrade cancel --endpoints CLIENT_URLS`",

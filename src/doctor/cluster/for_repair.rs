@@ -31,18 +31,20 @@ impl ClusterSurvey {
         }
     }
 
-    /// A voter that does not answer this machine can still work with its peers.
+    /// Returns whether `member` may count toward the quorum. A voter that does not answer this
+    /// machine can still work with its peers.
     pub(super) fn may_vote(&self, member: &SurveyedMember) -> bool {
         if member.is_refusing || self.lag_of(member).is_some() {
             return false;
         }
         let is_unlinked = self.samples().next().is_some()
-            && self.samples().all(|(_, sample)| sample.link(member.id) == [false; 2]);
+            && self.samples().all(|(_, sample)| sample.is_never_linked(member.id));
         let may_run_unseen = member.state.is_err() && !member.is_down() && !is_unlinked;
         self.is_connected(member) || may_run_unseen
     }
 
-    /// `leader` leads while the plan changes the membership.
+    /// Describes the cluster of `member` for a plan. `leader` leads while the plan changes the
+    /// membership.
     pub(super) fn facts(
         &self,
         member: &SurveyedMember,
@@ -61,7 +63,8 @@ impl SurveyedMember {
     pub(super) fn for_repair(&self) -> repair::RepairMember {
         let state = self.state.as_ref().ok();
         let version = state.and_then(|state| Version::parse(&state.status.version));
-        // A learner of etcd 3.4 serves neither a snapshot nor an export.
+        // Treat a learner of etcd 3.4 as silent, because it serves neither a snapshot nor an
+        // export.
         let is_unreadable = self.is_learner && version.as_ref().is_some_and(|it| it.minor < 5);
         let answers = (state.is_some() && !is_unreadable) || self.other_cluster.is_some();
         let shows_life = self.is_cut_off

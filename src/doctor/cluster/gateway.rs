@@ -20,7 +20,7 @@ pub(super) enum Gateway {
 pub(super) async fn probe(member: &Client) -> Option<Gateway> {
     let reply = member.http_request(Method::POST, "/v3/maintenance/status").await.ok()?;
     match reply.status() {
-        // The request has no token, so the gateway may reject it.
+        // A rejection also shows that the gateway serves, because the request has no token.
         StatusCode::OK
         | StatusCode::BAD_REQUEST
         | StatusCode::UNAUTHORIZED
@@ -57,7 +57,7 @@ pub(super) fn check(survey: &ClusterSurvey) -> ClusterFinding {
     } else if faults.is_empty() {
         finding(DoctorSeverity::Ok, format!("the JSON gateway answers on {}", names(&serving)))
     } else if serving.is_empty() {
-        // No client can depend on a gateway that works nowhere.
+        // Do not warn, because no client can depend on a gateway that works nowhere.
         finding(DoctorSeverity::Ok, faults.join("; "))
     } else {
         finding(DoctorSeverity::Warning, faults.join("; "))

@@ -110,11 +110,11 @@ fn undecided(survey: &ClusterSurvey) -> ClusterFinding {
         "no majority is known to agree, so remove no member yet; back up each one",
         voters.iter().copied().map(RepairCommand::backup),
     );
-    let is_compared = |a: &&SurveyedMember| {
+    let is_compared_with_all = |a: &&SurveyedMember| {
         voters.iter().all(|b| a.id == b.id || comparison.agreement.get(a.id, b.id).is_some())
     };
     if let Some(obstacle) = &comparison.obstacle
-        && !voters.iter().all(is_compared)
+        && !voters.iter().all(is_compared_with_all)
     {
         finding = finding.hint(format!("complete the comparison: {obstacle}"));
     }

@@ -44,7 +44,8 @@ pub(super) fn quorum(survey: &ClusterSurvey) -> ClusterFinding {
     }
     let failures = text::count(spare as u64, "failure");
     let (followers, links) = follower_links(survey);
-    // After the most failures that the cluster tolerates, any two followers may need each other.
+    // Require a link between every two followers. After the most failures that the cluster
+    // tolerates, any two may need each other.
     let election = (spare > 0).then(|| links.election(&followers, followers.len()));
     if let Some(ElectionForecast::Impossible(pairs)) = &election {
         let effect = match links.election(&followers, needed) {
@@ -84,7 +85,7 @@ fn without_leader(survey: &ClusterSurvey, count: &str, needed: usize) -> Cluster
              the peer URLs",
         );
     }
-    // The voters that do not answer this machine can still have a quorum among themselves.
+    // Call the quorum lost only if the silent voters are too few to have one among themselves.
     let unseen = survey.unreachable();
     let may_serve = unseen.iter().filter(|it| !it.is_learner && !it.is_down()).count();
     let (message, hint) = if may_serve < needed {
@@ -130,7 +131,7 @@ fn without_leader(survey: &ClusterSurvey, count: &str, needed: usize) -> Cluster
 fn unseen_voters(survey: &ClusterSurvey) -> Vec<&SurveyedMember> {
     let mut unseen = survey.unreachable();
     unseen.retain(|member| {
-        // The peers take a while to notice a frozen process.
+        // Do not count a member that may be frozen, because its peers take a while to notice that.
         let may_be_frozen = matches!(member.cause, Some(Cause::Silent(_) | Cause::Pending(_)));
         let may_count = survey.is_connected(member) && survey.lag_of(member).is_none();
         !member.is_learner && !member.is_refusing && !may_be_frozen && may_count
@@ -203,7 +204,8 @@ fn too_few_active(survey: &ClusterSurvey, count: &str) -> ClusterFinding {
     let voters: Vec<_> = survey.voter_ids().iter().filter_map(|id| survey.member(*id)).collect();
     let lag = describe_lag(survey);
     let needed = majority(voters.len());
-    // A voter that lags still answers heartbeats, so the leader stays and serves reads.
+    // Check whether lag explains it. A voter that lags still answers heartbeats, so the leader
+    // stays and serves reads, but writes fail.
     let may_store = |voter: &&&SurveyedMember| match voter.state {
         Ok(_) => survey.lag_of(voter).is_none(),
         Err(_) => survey.may_vote(voter),
@@ -343,7 +345,7 @@ fn replacement(
     let oldest_minor = remaining.iter().map(minor).min().flatten();
     let statuses: Vec<_> = survey.reachable().map(|(_, state)| &state.status).collect();
     let cluster_minor = if survey.downgrade.is_in_progress() {
-        // The cluster version cannot rise.
+        // During a downgrade, the removal cannot raise the cluster version.
         oldest_minor
     } else if let Some(version) = storage_version(&statuses) {
         Some(version.minor)
@@ -366,7 +368,8 @@ fn replacement(
         let text = format!("Bring back or remove {}, and run `ekctl doctor` again.", names(&down));
         replace.between.push(RepairPlan::manual(text));
     }
-    // etcd allows only one learner by default, so one that stays takes the place of a removed voter.
+    // Promote a running learner in place of a removed voter, because etcd allows only one learner
+    // by default.
     let learners = survey.reachable().map(|(member, _)| member).filter(|member| member.is_learner);
     let mut standby = without(learners, targets);
     for target in targets {
@@ -375,7 +378,7 @@ fn replacement(
         let shares_name =
             survey.members.iter().filter(|other| other.name == target.name).count() > 1;
         if shares_name {
-            // The user must not stop the healthy member of that name.
+            // Add the URL, so that the user does not stop the healthy member of that name.
             member.identity.name =
                 format!("{} at {}", target.name, Url::join(&target.peer_urls, ","));
         }

@@ -38,7 +38,8 @@ async fn examine(
 ) -> Vec<ClusterFinding> {
     let mut findings = Vec::new();
     if let Some(chain) = ports::server_certificate(client, endpoint, Some(cause), deadline).await {
-        // The endpoint of a container or a Pod is only a label.
+        // For a container or a Pod, take the server name from its service. Its endpoint is only a
+        // label.
         let name = client
             .service_at(endpoint)
             .map_or_else(|| Endpoint::parse(endpoint, true).name, |it| it.server_name.clone());

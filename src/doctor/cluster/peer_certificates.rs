@@ -36,7 +36,7 @@ pub(super) fn problems(
         return Vec::new();
     };
     if survey.members.len() == 1 {
-        // Nobody verifies this certificate until a second member joins.
+        // Only warn, because nobody verifies this certificate until a second member joins.
         let warn = |it| Problem { severity: DoctorSeverity::Warning, ..Problem::in_file(it, FLAG) };
         return defects(chain, Requirements::default(), now).into_iter().map(warn).collect();
     }
@@ -53,7 +53,8 @@ pub(super) fn problems(
     let is_connected = survey.is_connected(member);
     let opponents = opponents(survey, member, local, now);
     if !opponents.is_empty() {
-        // Different keys under one CA name do not show which of them the members trust.
+        // Say "not trusted" only if no opponent lists the CA's name. Different keys under one name
+        // do not show which of them the members trust.
         let mut ports = opponents.iter().filter_map(|other| enforced(&other.peer_port));
         let relation = if ports.all(|port| omits_authority(port, chain)) {
             "a CA that is not trusted by"
@@ -63,7 +64,8 @@ pub(super) fn problems(
         problems.push(authority_problem(format!("is signed by {relation} {}", names(&opponents))));
     }
     if needs_second_certificate(own) {
-        // If all members lack clientAuth and work, they probably have second certificates.
+        // Say nothing if all members lack clientAuth and still work. They then probably have second
+        // certificates.
         if !is_connected {
             problems.push(missing_client_usage());
         } else if handshakes(survey).any(|(_, other)| other.chain.allows(CertificateUsage::Client))
@@ -87,7 +89,8 @@ pub(super) fn needs_second_certificate(handshake: &Handshake) -> bool {
     handshake.client_authorities.is_some() && !handshake.chain.allows(CertificateUsage::Client)
 }
 
-/// etcd loads its key pair for each handshake. It does not start if the pair is unusable.
+/// Explains an internal error in the handshake. etcd loads its key pair for each handshake, and
+/// does not start again while the pair is unusable.
 fn unusable_key_pair() -> Problem {
     let text = "is not served: the peer port ends the TLS handshake with an internal error";
     let hint = "check that etcd can read its --peer-cert-file and --peer-key-file, and that the key \
@@ -153,7 +156,8 @@ fn rejects_authority(
     if omits_authority(server, chain) {
         return true;
     }
-    // A regenerated CA has the old name. A server with a single CA presumably trusts its own.
+    // A regenerated CA has the old name, so compare the issuers too. Do that only for a server that
+    // accepts a single CA, which is presumably its own.
     if accepted.len() != 1 || !server.chain.names_any(accepted) {
         return false;
     }

@@ -117,10 +117,12 @@ pub(super) fn writes(survey: &ClusterSurvey) -> Vec<ClusterFinding> {
             _ => {}
         }
     }
-    // The quorum check names a voter that lags, and keeps the others from committing.
+    // Say nothing if a lagging voter keeps the others from committing. The quorum check names that
+    // voter.
     let has_commit = survey.reachable().any(|(_, it)| it.peers.probe == Some(Liveness::Works));
-    let waits = !has_commit && survey.members.iter().any(|member| survey.lag_of(member).is_some());
-    if !waits && let Some((reason, _)) = stalled.first() {
+    let waits_for_lagging_voter =
+        !has_commit && survey.members.iter().any(|member| survey.lag_of(member).is_some());
+    if !waits_for_lagging_voter && let Some((reason, _)) = stalled.first() {
         let members: Vec<_> = stalled.iter().map(|(_, member)| *member).collect();
         let message = format!(
             "reads work on {}, but a request through raft fails: {reason}",

@@ -103,11 +103,11 @@ async fn peer_port(
     has_peers: bool,
     by: Instant,
 ) -> PeerPort {
-    // The peer URLs of a container or a Pod mean something else on this machine.
+    // Skip a container or a Pod, whose peer URLs mean something else on this machine.
     if member.workload.is_some() {
         return PeerPort::default();
     }
-    // The loopback address of a remote member would lead to this machine.
+    // Skip the loopback address of a remote member, which would lead to this machine.
     let is_local = |url: &str| Endpoint::parse(url, false).is_local();
     let runs_here =
         is_local(&member.endpoint.address()) && client.endpoints().iter().any(|url| is_local(url));

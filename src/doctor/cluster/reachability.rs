@@ -108,7 +108,8 @@ impl Trouble {
         }
     }
 
-    /// A new member would inherit a wrong certificate, address or firewall rule.
+    /// Returns whether a new member could end this trouble. It would inherit a wrong certificate,
+    /// address or firewall rule.
     fn may_need_replacement(self) -> bool {
         use Trouble::{NoRoute, NotStarted, OtherCluster, Refused, Unknown};
         matches!(self, OtherCluster(_) | NotStarted | Refused | NoRoute | Unknown)
@@ -134,7 +135,8 @@ impl Trouble {
             ),
             Self::Tls => format!("{name} runs, but the TLS handshake fails: {reason}"),
             Self::Rejected => format!("{name} runs, but does not report its status: {reason}"),
-            // A copy that was started with `--force-new-cluster` has the same ID in its metrics.
+            // Say only "appears", because a copy that was started with `--force-new-cluster` has
+            // the same ID in its metrics.
             Self::WrongAddress if !endpoint.exact().is_empty() => {
                 format!("{name} appears to run, but is unreachable at {endpoint}: {reason}")
             }
@@ -153,7 +155,8 @@ impl Trouble {
 
     fn hint(self, member: &SurveyedMember) -> &'static str {
         match self {
-            // A member publishes its client URLs when it first joins, so this one has no log to lose.
+            // Without client URLs, the member has never joined, because it publishes them at its
+            // first join. So it has no log to lose.
             Self::OtherCluster(_) if member.has_started && member.endpoint.exact().is_empty() => {
                 "it has never joined this cluster; if you restored it together with the others, stop \
                  it, and restore it again from the same backup file, with the same flags"
@@ -224,6 +227,7 @@ pub(super) fn check(survey: &ClusterSurvey) -> Vec<ClusterFinding> {
         |severity, message| ClusterFinding::new(ClusterCheck::Reachability, severity, message);
     let mut down: Vec<_> =
         survey.unreachable().into_iter().map(|it| (it, Trouble::of(it, survey))).collect();
+    // Put the members that may need a replacement last, because the last finding gets that plan.
     down.sort_by_key(|(_, trouble)| trouble.may_need_replacement());
     down.retain(|(member, _)| !member.is_out_of_reach && !survey.zombies.contains(&member.id));
     let mut findings = check_from_outside(survey);
@@ -309,7 +313,8 @@ fn explain_catch_up(
     if is_waiting && let Some(found) = closed_peer_port(survey, member) {
         return Some(found);
     }
-    // A member answers heartbeats while it receives a snapshot.
+    // Look for a transfer also if the member works with its peers, because it answers heartbeats
+    // while it receives a snapshot.
     let is_running = matches!(trouble, Trouble::NotJoined | Trouble::ServesOnlyPeers);
     if is_running { transfer(survey, member, ClusterCheck::Reachability) } else { None }
 }
@@ -326,8 +331,7 @@ fn check_from_outside(survey: &ClusterSurvey) -> Vec<ClusterFinding> {
         ClusterFinding::new(ClusterCheck::Reachability, DoctorSeverity::Skipped, message)
             .hint(OUTSIDE_HINT),
     ];
-    hidden
-        .retain(|member| survey.samples().all(|(_, sample)| sample.link(member.id) == [false; 2]));
+    hidden.retain(|member| survey.samples().all(|(_, sample)| sample.is_never_linked(member.id)));
     if !hidden.is_empty() && survey.samples().next().is_some() {
         let message = format!("no member that answers has a peer connection to {}", names(&hidden));
         let hint = "run `ekutl doctor` for each one: with --pod or --container, or on its node";

@@ -17,7 +17,8 @@ pub(super) fn ask_leader(
     client: &Client,
     members: &[SurveyedMember],
 ) -> impl Future<Output = BTreeMap<u64, u64>> + use<> {
-    // A deposed leader can still claim the role for a moment.
+    // Take the leader with the highest term, because a deposed one can still claim the role for a
+    // moment.
     let leaders = members.iter().filter(|member| member.is_leader());
     let leader =
         leaders.max_by_key(|member| member.state.as_ref().map_or(0, |it| it.status.raft_term));
@@ -31,7 +32,8 @@ pub(super) fn ask_leader(
     }
 }
 
-/// Leaves out a voter that has stopped, because waiting for it would only delay the report.
+/// Returns the voting followers. It leaves out one that has stopped, because waiting for it would
+/// only delay the report.
 fn running_followers(leader: &SurveyedMember, members: &[SurveyedMember]) -> Vec<u64> {
     let is_linked = |id| leader.metrics.as_ref().is_some_and(|metrics| metrics.has_link(id));
     let may_run = |member: &&SurveyedMember| {
@@ -63,14 +65,15 @@ impl ClusterSurvey {
             leader.and_then(SurveyedMember::sample).is_some_and(|it| it.has_heard(voter.id));
         let seen = Replication {
             is_connected: is_heard || self.is_connected(voter),
-            // Without a link, the sender only tries.
+            // Require a link too. Without one, the sender is only trying to send the snapshot.
             receives_snapshot: self
                 .samples()
-                .any(|(_, it)| it.sends_snapshot_to(voter.id) && it.link(voter.id)[1]),
+                .any(|(_, it)| it.sends_snapshot_to(voter.id) && it.is_linked_now(voter.id)),
             missing_entries: self.missing_entries.get(&voter.id).copied(),
         };
         let probe = voter.state.as_ref().ok().and_then(|state| state.peers.probe.as_ref());
-        // Nothing shows that a stalled voter will catch up. It is not active, and `writes` names it.
+        // Do not call a stalled voter lagging, because nothing shows that it will catch up. It does
+        // not count as active, and `writes` names it.
         Readiness::decide(probe, Some(seen)).lag().filter(|lag| *lag != Lag::Stalled)
     }
 }

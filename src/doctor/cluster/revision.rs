@@ -5,7 +5,8 @@ use super::finding::ClusterFinding;
 use super::survey::{ClusterSurvey, State, SurveyedMember};
 use crate::doctor::DoctorSeverity;
 
-/// An empty store passes every other check, but its revision is low.
+/// Checks that the cluster has reached the revision `expected`. An empty store passes every other
+/// check.
 pub(crate) fn check_revision(survey: &ClusterSurvey, expected: i64) -> ClusterFinding {
     let finding =
         |severity, message| ClusterFinding::new(ClusterCheck::Revision, severity, message);

@@ -157,7 +157,8 @@ fn free_space(
     if remedy == SpaceRemedy::Disarm { plan } else { unseen_backups(voters).then(plan) }
 }
 
-/// No status or metric tells live keys from old revisions, and reading them all is the user's choice.
+/// Offers `ekctl top`. No status or metric tells live keys from old revisions, and the doctor
+/// leaves it to the user to read them all.
 fn show_live_keys(voters: &[&SurveyedMember]) -> RepairPlan {
     let text = "Read all live keys, and show the largest prefixes. If they fill most of the quota, \
                 the next steps free too little, so delete keys or raise --quota-backend-bytes \
@@ -165,8 +166,8 @@ fn show_live_keys(voters: &[&SurveyedMember]) -> RepairPlan {
     RepairPlan::ekctl(text, [Fix::ShowUsage]).via(&ids(voters))
 }
 
-/// For a database without old revisions. Its size in use can be from before the last compaction, so
-/// only `defrag` can measure what it would free.
+/// Defragments a database without old revisions, if that frees enough. Its size in use can be from
+/// before the last compaction, so only `defrag` can measure the gain.
 fn defragment_if_free(disarm: bool, voters: &[&SurveyedMember]) -> RepairPlan {
     let text = "There are no old revisions, so release any space that the last compaction has \
                 freed. A member pauses only if it has such space.";
@@ -239,7 +240,7 @@ fn make_room(finding: ClusterFinding, survey: &ClusterSurvey) -> ClusterFinding 
             "the quota is unknown; if the database is still full, repeat the defragmentation \
              with --compact, which discards the old revisions",
         ),
-        // Only a compaction makes the size in use outdated.
+        // Compact at once if no member has ever compacted. The size in use is then current.
         Need::Compaction if states().all(|state| state.compact_revision < 0) => {
             finding.then(show_live_keys(&voters)).then(plan(SpaceRemedy::Compact))
         }

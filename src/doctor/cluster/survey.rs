@@ -205,7 +205,7 @@ impl ClusterSurvey {
         }
         let peers = || self.samples().filter(|(peer, _)| self.is_active(peer)).map(|(_, it)| it);
         peers().any(|sample| sample.has_heard(member.id))
-            && peers().all(|sample| sample.link(member.id) == [true; 2])
+            && peers().all(|sample| sample.is_always_linked(member.id))
     }
 
     pub(super) fn samples(&self) -> impl Iterator<Item = (&SurveyedMember, Sample<'_>)> {
@@ -278,7 +278,8 @@ impl SurveyedMember {
         !self.has_started || self.is_refusing || (is_closed && !self.peer_port.has_answered())
     }
 
-    /// `ekd` reports a version of etcd, but has none of its code.
+    /// Returns whether the member is `ekd`, which reports a version of etcd, but has none of its
+    /// code.
     pub(super) fn is_ekd(&self) -> bool {
         self.metrics.as_ref().is_some_and(|metrics| metrics.value("ekd_version").is_some())
     }
@@ -312,7 +313,8 @@ impl State {
         self.has_quorum() && self.status.errors.is_empty()
     }
 
-    /// Unlike [`Self::serves`], this also holds during an alarm.
+    /// Returns whether the member has a leader, and failed no request. Unlike [`Self::serves`],
+    /// this also holds during an alarm.
     pub(crate) fn has_quorum(&self) -> bool {
         let is_stalled = !self.status.is_learner && self.stall().is_some();
         self.status.leader != 0 && !is_stalled && !matches!(self.peers.read, Some(Err(_)))
@@ -340,7 +342,8 @@ pub(crate) async fn survey(
     options: SurveyOptions<'_>,
 ) -> Result<ClusterSurvey, Error> {
     let mut topology = Topology::discover(client).await?;
-    // The client quotes the URLs that it dials, and keeps each server's certificate by its URL.
+    // Remove the logins from the URLs, because the client quotes the URLs that it dials, and keeps
+    // each server's certificate by its URL.
     for url in topology.members.iter_mut().flat_map(|member| &mut member.client_ur_ls) {
         *url = Url::new(&url).address();
     }
@@ -437,7 +440,7 @@ async fn find_zombies(
     probes: &MemberSurvey,
     members: &[SurveyedMember],
 ) -> Result<Vec<u64>, String> {
-    // A zombie never answers.
+    // Examine only the silent members, because a zombie never answers.
     let silent: Vec<_> = members.iter().filter(|it| it.state.is_err()).map(|it| it.id).collect();
     if silent.is_empty() {
         return Ok(Vec::new());

@@ -27,7 +27,8 @@ pub(super) fn check(survey: &ClusterSurvey) -> Vec<ClusterFinding> {
     } else if groups.len() > 1 && findings.is_empty() {
         let mut mixed =
             finding(DoctorSeverity::Warning, format!("members run different versions: {list}"));
-        // Members that disagree about the membership must be repaired before they are upgraded.
+        // Advise the upgrade only if the member lists agree. Otherwise, they must be repaired
+        // first.
         if list_differences(&survey.members).is_empty() {
             mixed = mixed.hint("finish the upgrade, one member at a time");
         }
@@ -52,7 +53,7 @@ fn finding(severity: DoctorSeverity, message: String) -> ClusterFinding {
     ClusterFinding::new(ClusterCheck::Versions, severity, message)
 }
 
-/// The oldest version comes first.
+/// Groups the members by their version, the oldest first.
 fn group_by_version(survey: &ClusterSurvey) -> Vec<(&str, Vec<&SurveyedMember>)> {
     let known =
         survey.members.iter().filter_map(|member| Some((survey.version_of(member)?, member)));
@@ -86,7 +87,7 @@ fn unfit_for_production(release: &Release<'_>) -> Option<ClusterFinding> {
     Some(finding(DoctorSeverity::Warning, message).hint(hint))
 }
 
-/// A bypass matters only if the cluster relies on authentication.
+/// Warns of a release with authorization bypasses, if authentication is on.
 fn authorization_bypass(release: &Release<'_>) -> Option<ClusterFinding> {
     let Release { text, version, members } = release;
     let mut states = members.iter().flat_map(|member| &member.state);

@@ -26,7 +26,7 @@ pub(super) fn choose(
     warnings: &mut Vec<String>,
 ) -> Vec<Procedure> {
     let evidence = &subject.evidence;
-    // Every repair depends on the WAL.
+    // Advise nothing else until the WAL is found, because every repair depends on it.
     if evidence.has_unseen_wal() {
         let text =
             "Run the doctor again with --wal-dir, and the directory that etcd has in that flag.";
@@ -63,7 +63,8 @@ pub(super) fn choose(
     } else if damaged || causes.by_files >= StartForecast::Hangs || evidence.removal().is_some() {
         steps.extend(recover(subject));
     } else if verdict == Severity::Unread {
-        // The remaining advice discards pages or history, so it needs a passed assessment.
+        // Stop here. The advice below discards pages or history, so it needs files that were fully
+        // checked.
         if evidence.has(&FindingCause::WalEnd) {
             steps.push(find_wal_end(subject));
         }
@@ -87,7 +88,8 @@ pub(super) fn choose(
 /// Returns what must happen before any of the alternatives.
 fn prerequisites(subject: &ExaminedInput<'_>, causes: &Causes<'_>) -> Option<Procedure> {
     let mut texts = Vec::new();
-    // The remedy for a blocker needs a running etcd, and a repair of the damage replaces these files.
+    // Leave out the remedies for blockers if the data is damaged. They need a running etcd, and the
+    // repair of the damage replaces these files.
     if subject.evidence.report.verdict() != Severity::Damaged {
         texts.extend(causes.blockers.iter().map(|blocker| &*blocker.remedy));
         texts.dedup();
@@ -118,7 +120,8 @@ fn recover(subject: &ExaminedInput<'_>) -> Vec<Procedure> {
         } else {
             ""
         };
-        // The plan saves a snapshot from the process, and salvages with that.
+        // A rescued member needs no backup: the plan saves a snapshot from its process, and
+        // salvages with that.
         let state = &subject.state;
         let is_rescued = state.runs() && state.has_lost_file && !state.needs_export();
         if is_rescued || !subject.expects_loss() {
@@ -177,7 +180,7 @@ fn find_wal_end(subject: &ExaminedInput<'_>) -> Procedure {
 
 fn set_snap_files_aside(subject: &ExaminedInput<'_>) -> Procedure {
     let mut files: Vec<&PathBuf> = Vec::new();
-    // The files of an archive cannot be changed in place.
+    // Print no commands for an archive, whose files cannot be changed in place.
     if subject.archive.is_none() {
         files.extend(subject.evidence.damage().map(|finding| &finding.file));
         files.dedup();
@@ -189,7 +192,7 @@ fn set_snap_files_aside(subject: &ExaminedInput<'_>) -> Procedure {
 }
 
 fn is_running(subject: &ExaminedInput<'_>) -> bool {
-    // A copy of a container's data has no lock.
+    // Also ask the container runtime, because a copy of a container's data has no lock.
     subject.state.runs()
         || subject.evidence.report.live
         || subject.settings.state.as_ref().is_some_and(|it| it.is_running)
@@ -248,7 +251,8 @@ pub(crate) fn compare_first(member: &RepairMember) -> RepairPlan {
         ))
 }
 
-/// Checks the files of a stopped member whose data differs. Every plan checks a running one.
+/// Checks that the cluster has every key of a stopped member whose data differs. The safeguards
+/// already do that for a running one.
 pub(super) fn check_keys(member: &RepairMember) -> RepairPlan {
     if member.state.runs() {
         return RepairPlan::empty();
@@ -265,11 +269,12 @@ fn readable_data(member: &RepairMember) -> Option<PathBuf> {
 fn replace(subject: &ExaminedInput<'_>, introduction: &str) -> Procedure {
     let evidence = &subject.evidence;
     let configured = MemberIdentity::stored(&subject.settings.member_facts());
-    // A removal by the ID in a copy would remove the healthy original.
-    let is_other = |id: &u64| {
+    // Refuse if the files belong to another member. A removal by the ID in such a copy would remove
+    // the healthy original.
+    let is_other_member = |id: &u64| {
         evidence.members.contains_key(id) && evidence.listed_id(&configured) != Some(*id)
     };
-    if let Some(owner) = evidence.own_id.filter(is_other) {
+    if let Some(owner) = evidence.own_id.filter(is_other_member) {
         let name = configured.name;
         let owner = evidence.name_of(owner);
         let text = format!(
@@ -290,7 +295,8 @@ fn replace(subject: &ExaminedInput<'_>, introduction: &str) -> Procedure {
         ));
         return subject.connection().via_member(plan);
     }
-    // A corrupt member can be ahead of the others.
+    // During a CORRUPT alarm, compare the keys if possible, and expect no revision, because a
+    // corrupt member can be ahead of the others.
     let is_trusted = evidence.alarmed(AlarmType::Corrupt).is_empty();
     let member = subject.member();
     let checks = if !is_trusted && evidence.has_all_rows() {
@@ -423,7 +429,8 @@ fn make_room(
     has_alarm: bool,
 ) -> Procedure {
     let mut member = subject.member();
-    // The estimate reads the whole database, so it is made only if it can allow the repair.
+    // If the disk is short of room, estimate the smaller size after a compaction. Do that only
+    // then, because the estimate reads the whole database.
     let disk = &mut member.state.disk;
     let lacks_room = disk.free.data.is_some_and(|free| free < disk.in_use);
     if matches!(remedy, SpaceRemedy::CompactAbove(_) | SpaceRemedy::Compact) && lacks_room {
@@ -452,10 +459,12 @@ fn free_space(
         return vec![make_room(subject, text, SpaceRemedy::Disarm, true)];
     }
     let mut steps = Vec::new();
-    // The file was about as large as the quota when the alarm was raised.
+    // Use the file's size in place of the quota, which it had about reached when the alarm was
+    // raised.
     if fits((size - free).cast_signed(), size.cast_signed()) {
         steps.push(make_room(subject, "", SpaceRemedy::Defragment, true));
     }
+    // Propose 1.5 times the present size, rounded up to a multiple of 16 MiB.
     let bytes = (size / 2).saturating_mul(3).div_ceil(1 << 24).saturating_mul(1 << 24);
     let raise = RaiseQuota { bytes, members: subject.members(), is_running: is_running(subject) };
     steps.push(via_voters(subject, "", Repair::RaiseQuota(raise).plan()));
@@ -479,7 +488,7 @@ fn free_space(
         };
         steps.push(make_room(subject, text, remedy, true));
     }
-    // Two options can be impossible for the same reason.
+    // Print a refusal only once if it applies to both the first and the last option.
     if steps.len() > 1 && steps.first() == steps.last() {
         steps.pop();
     }

@@ -46,11 +46,12 @@ impl<'a> Causes<'a> {
         let skipped = requested.and_then(|_| boot.skipped_version());
         let skips_version = skipped.is_some();
         let blockers = match skipped {
-            // The remedies for the other blockers would help with an unsupported upgrade. Zombies
-            // stay, because they keep the cluster version from rising.
+            // If the upgrade skips a version, report only that and the zombies. The remedies for
+            // the other blockers would help with an unsupported upgrade, but zombies keep the
+            // cluster version from rising.
             Some(skipped) => boot.zombie_blocker().into_iter().chain([skipped]).collect(),
             None if by_files == StartForecast::Starts => boot.blockers(),
-            // After a fatal finding, a blocker is usually just its consequence.
+            // After a fatal finding, report no blocker, because it is usually just a consequence.
             None if by_files == StartForecast::Fails => Vec::new(),
             None => boot.version_blockers(),
         };
@@ -69,7 +70,8 @@ impl<'a> Causes<'a> {
     }
 }
 
-/// A member that already runs 3.6 ignores the setting, although its data is still that of 3.5.
+/// Returns whether the member serves the v2 API. One that already runs 3.6 ignores the setting,
+/// although its data is still that of 3.5.
 fn has_v2_api(subject: &ExaminedInput<'_>) -> bool {
     let running = subject.state.version.as_ref().map(|version| version.minor);
     let installed = subject.settings.version.map(EtcdVersion::minor);

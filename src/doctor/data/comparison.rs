@@ -209,7 +209,7 @@ fn find_twins(subjects: &[ExaminedInput<'_>]) -> Vec<String> {
 /// Returns the ID of the member of a cluster of one, and its name with its client URLs.
 fn only_member(evidence: &DataEvidence) -> Option<(u64, String)> {
     let DataEvidence { members, own_facts, wal, .. } = evidence;
-    // A member records its client URLs at its first start.
+    // Skip a member without client URLs, which it records only at its first start.
     let urls = own_facts.client_url_list();
     if urls.is_empty() || members.len() != 1 || evidence.is_empty() {
         return None;
@@ -222,7 +222,8 @@ fn only_member(evidence: &DataEvidence) -> Option<(u64, String)> {
 /// it and the member's rows are not ahead. Returns a warning for each such member.
 fn discard_unproven_indexes(subjects: &mut [ExaminedInput<'_>]) -> Vec<String> {
     let is_damaged = |evidence: &DataEvidence| evidence.report.verdict() == Severity::Damaged;
-    // An entry that is not yet applied adds at most one revision.
+    // This is the highest revision that a member can reach, because each entry that it has not
+    // applied adds at most one.
     let final_revision = |evidence: &DataEvidence| {
         let applied = evidence.buckets.meta().consistent_index.unwrap_or(0);
         evidence.revision().saturating_add_unsigned(evidence.wal.last_index.saturating_sub(applied))
@@ -275,6 +276,7 @@ fn mark_outdated_copies(members: &mut [MemberReport]) {
 /// was down does not know of its own removal.
 fn share_membership(subjects: &mut [ExaminedInput<'_>]) {
     let mut all: Vec<_> = subjects.iter_mut().map(|subject| &mut subject.evidence).collect();
+    // Put the best source first: one with members and data, then with a WAL, then the newest.
     all.sort_by_key(|evidence| {
         (
             evidence.members.is_empty() || evidence.is_empty(),
@@ -289,7 +291,8 @@ fn share_membership(subjects: &mut [ExaminedInput<'_>]) {
     let removed: BTreeSet<_> = all.iter().flat_map(|evidence| evidence.removed.clone()).collect();
     let uses_auth = all.iter().any(|evidence| evidence.buckets.auth_enabled());
     for evidence in all {
-        // A wiped member derives an ID from its flags, which need not be the one that it had.
+        // Forget an unlisted ID of a wiped member. It derives that ID from its flags, and may have
+        // had another one.
         if evidence.is_empty() {
             evidence.own_id.take_if(|id| !members.contains_key(id));
         }
@@ -305,8 +308,8 @@ fn share_membership(subjects: &mut [ExaminedInput<'_>]) {
     }
 }
 
-/// Only the WAL says whose directory it is. If one directory has none and one member has no
-/// directory, this matches them and returns a warning.
+/// Matches the only directory without a member ID to the only member without a directory, and
+/// returns a warning. A directory loses its ID with its WAL.
 fn identify_by_elimination(subjects: &mut [ExaminedInput<'_>]) -> Option<String> {
     let known: Vec<_> = subjects.iter().filter_map(|subject| subject.evidence.own_id).collect();
     let anonymous = subjects.len() - known.len();
@@ -327,13 +330,13 @@ fn identify_by_elimination(subjects: &mut [ExaminedInput<'_>]) -> Option<String>
 fn state_of(evidence: &DataEvidence, diagnosis: &Diagnosis) -> State {
     let verdict = evidence.report.verdict();
     let is_unreadable = evidence.has_unread_file || evidence.has(&FindingCause::UnknownVersion);
-    let is_harmless =
+    let damage_is_harmless =
         evidence.only_snap_files_damaged() && diagnosis.start == StartForecast::Starts;
     if verdict == Severity::Unread && is_unreadable {
         State::Unreadable
     } else if evidence.is_empty() {
         State::Empty
-    } else if verdict == Severity::Damaged && !is_harmless {
+    } else if verdict == Severity::Damaged && !damage_is_harmless {
         State::Damaged
     } else if evidence.removal() == Some(Removal::Committed) {
         State::Removed
@@ -380,7 +383,7 @@ fn decide(result: &mut ClusterDiagnosis, subjects: &[ExaminedInput<'_>], quorum_
     result.is_incomplete = !data.gaps.is_empty();
     result.warnings.extend(data.gaps.iter().cloned());
 
-    // That a directory is in use matters only if the advice relies on it being the newest.
+    // Warn that a directory is in use only if there is advice, which relies on it being the newest.
     let is_in_use = |subject: &ExaminedInput<'_>| subject.evidence.report.live;
     let has_no_alarm = |subject: &ExaminedInput<'_>| subject.evidence.alarms().is_empty();
     let needs_nothing = !quorum_lost
@@ -398,7 +401,8 @@ fn decide(result: &mut ClusterDiagnosis, subjects: &[ExaminedInput<'_>], quorum_
     mark_outdated_copies(&mut result.members);
 
     let ranked = rank(subjects, &result.members);
-    // A difference that no outvoted member explains leaves open which data is right.
+    // Choose no directory if a difference involves no wrong member, because it is then open which
+    // data is right.
     let is_decided = data.agreement.is_explained_by(&data.wrong);
     let best = ranked.first().filter(|best| is_decided && best.report.state != State::Diverged);
     let Some(best) = best else {
@@ -408,7 +412,8 @@ fn decide(result: &mut ClusterDiagnosis, subjects: &[ExaminedInput<'_>], quorum_
         return result.steps.push(choose_by_hand(subjects, &data));
     };
 
-    // A member that ranks lower because of its state can still have the newest writes.
+    // Also look at the members that rank lower because of their state. They can still have the
+    // newest writes.
     let newer_in = |state: State| {
         ranked.iter().filter(move |other| other.report.state == state && other.log > best.log)
     };

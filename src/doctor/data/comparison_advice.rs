@@ -36,7 +36,8 @@ impl<'a> Planner<'a> {
                 None => absent.push(*id),
             }
         }
-        // A directory that has lost its WAL does not say which of the absent members it is.
+        // A directory that has lost its WAL has no member ID. Assume that each belongs to one of
+        // the absent members.
         let anonymous = self.ranked.iter().filter(|(one, _)| one.evidence.own_id.is_none()).count();
         let unseen = absent.len().saturating_sub(anonymous);
         if unseen == 0 {
@@ -77,10 +78,12 @@ impl<'a> Planner<'a> {
         let (newest, _) = trusted.max_by_key(|(one, _)| one.evidence.wal.highest_committed)?;
         let index = newest.evidence.wal.highest_committed;
         let is_behind = |id: &u64| match self.input_of(*id) {
-            // A running member has moved on since its files were read.
+            // Never count a running member as behind, because it has moved on since its files were
+            // read.
             Some((subject, State::Sound | State::Blocked)) if !subject.evidence.report.live => {
                 let wal = &subject.evidence.wal;
-                // A longer log from an earlier term has another entry at that index.
+                // A longer log also lacks the entry if it is from an earlier term. It has another
+                // entry at that index.
                 wal.committed < index
                     && (wal.last_index < index
                         || wal.last_term < newest.evidence.wal.committed_term)
@@ -115,7 +118,7 @@ impl<'a> Planner<'a> {
         let ignored =
             self.ranked.iter().filter_map(|(one, _)| one.evidence.wal.ignored_index).max();
         match (absent, ignored) {
-            // The member that differs may be the only one with some keys.
+            // Promise nothing, because the member that differs may be the only one with some keys.
             ([], None) if self.ranked.iter().any(|(_, state)| *state == State::Diverged) => {
                 ".".to_owned()
             }
@@ -193,7 +196,7 @@ impl<'a> Planner<'a> {
             if is_listed {
                 replace.remove.push((subject.member(), subject.selector()));
             }
-            // A removed member may already have a successor at the same address.
+            // Do not add a removed member that already has a successor at the same address.
             let urls = &subject.evidence.own_facts.peer_urls;
             if is_listed || evidence.members.values().all(|member| member.peer_urls != *urls) {
                 replace.between.extend(subject.learner_note());
@@ -214,10 +217,11 @@ impl<'a> Planner<'a> {
         let keeper = self.keeper;
         let evidence = &self.keeper.evidence;
         let is_source = |subject: &ExaminedInput<'_>| std::ptr::eq(subject, self.source);
-        let is_whole = |(subject, state): &(&ExaminedInput<'_>, State)| {
+        let is_sound_source = |(subject, state): &(&ExaminedInput<'_>, State)| {
             is_source(subject) && *state == State::Sound
         };
-        // Any other directory may have the only copy of what the source has lost.
+        // Unless the source is sound, salvage with the other directories as bases. Any of them may
+        // have the only copy of what the source has lost.
         let useful = self.ranked.iter().filter(|(subject, state)| {
             let evidence = &subject.evidence;
             let has_pages =
@@ -225,7 +229,7 @@ impl<'a> Planner<'a> {
             let has_data = has_pages || evidence.wal.last_index > 0;
             has_data && !matches!(state, State::Diverged | State::Empty) && !is_source(subject)
         });
-        let bases: Vec<_> = if self.ranked.iter().any(is_whole) {
+        let bases: Vec<_> = if self.ranked.iter().any(is_sound_source) {
             Vec::new()
         } else {
             useful.map(|(subject, _)| *subject).take(MAX_BASES).collect()
@@ -240,7 +244,8 @@ impl<'a> Planner<'a> {
         others.retain(|(id, member)| {
             Some(**id) != evidence.own_id && member.peer_urls != evidence.own_facts.peer_urls
         });
-        // Its peer URL can be mistyped, which is a common way to lose the quorum.
+        // Leave out a member that has never joined. Its peer URL can be mistyped, which is a common
+        // way to lose the quorum.
         let never_joined = others.extract_if(.., |(id, member)| {
             let has_name = member.name.as_ref().is_some_and(|name| !name.is_empty());
             !has_name && (member.is_learner || self.input_of(**id).is_none())

@@ -69,7 +69,8 @@ impl<'a> DataConnection<'a> {
 
     /// Sends the commands to the examined member.
     pub(crate) fn via_member(self, plan: RepairPlan) -> Procedure {
-        // A repair of the settings can change the listener, so mere checks do not use it.
+        // Use the member's listener only for a plan that saves or changes something. A plan of mere
+        // checks can follow a repair of the settings, which can change the listener.
         let target = if plan.only_reports() { self.own_target() } else { self.direct_target() };
         self.complete(self.with_revision(plan), target)
     }
@@ -98,7 +99,7 @@ impl<'a> DataConnection<'a> {
     /// Returns the target that reaches only the member with this ID.
     fn target_of(self, id: u64) -> Target {
         let other = self.evidence().filter(|it| it.own_id.unwrap_or_default() != id);
-        // The running peers come first, and the examined member may be stopped.
+        // Prefer the container or Pod of a peer, because the examined member may be stopped.
         match (other, self.settings.peers.first().or(self.settings.workload.as_ref())) {
             (None, _) => self.direct_target(),
             (Some(_), Some(any)) => {
@@ -108,8 +109,9 @@ impl<'a> DataConnection<'a> {
         }
     }
 
-    /// The data may come from a container or another machine, which has its own loopback. It may
-    /// also be that of a clone, which advertises the address of its original.
+    /// Returns whether `url` may lead to another etcd. The data may come from a container or
+    /// another machine, which has its own loopback. It may also be that of a clone, which
+    /// advertises the address of its original.
     fn is_ambiguous(self, url: &Url) -> bool {
         if Endpoint::of(url).is_local() {
             return !self.is_confirmed(url);
@@ -117,6 +119,7 @@ impl<'a> DataConnection<'a> {
         !self.is_local && matches!(self.own_target(), Target::Urls(own) if url.is_among(&own))
     }
 
+    /// Returns whether the member runs on this machine, and its settings name `url`.
     fn is_confirmed(self, url: &Url) -> bool {
         let settings = self.settings;
         let mut configured = settings.urls(Flag::AdvertiseClientUrls);
@@ -160,7 +163,8 @@ impl<'a> DataConnection<'a> {
         }
     }
 
-    /// The cluster of a member that keeps its data must have that member's revision.
+    /// Makes the last check require this member's revision, which a cluster must have if the member
+    /// keeps its data.
     fn with_revision(self, plan: RepairPlan) -> RepairPlan {
         plan.expecting(self.evidence().map_or(0, DataEvidence::proven_revision))
     }
@@ -168,7 +172,8 @@ impl<'a> DataConnection<'a> {
     fn urls(self, members: &[&MemberFacts]) -> Vec<Url> {
         let all = self.evidence().into_iter().flat_map(|evidence| evidence.members.values());
         let all = all.flat_map(|member| &member.client_urls).flatten();
-        // A URL that several members advertise belongs to a load balancer.
+        // Prefer the URL that the fewest members advertise, because a shared one belongs to a load
+        // balancer.
         let uses = |url: &&String| all.clone().filter(|other| other == url).count();
         members
             .iter()
@@ -181,7 +186,8 @@ impl<'a> DataConnection<'a> {
         let usual = OnceCell::new();
         plan.finish(&|fix, via| {
             let target = self.target_for(via, &target);
-            // Most commands share one route, and finding its certificates reads files.
+            // Cache the route that most commands share, because finding its certificates reads
+            // files.
             if via.is_empty() && !matches!(fix, Fix::Reclaim { .. } | Fix::Remove { .. }) {
                 usual.get_or_init(|| self.route(fix, target)).clone()
             } else {
@@ -207,9 +213,9 @@ impl<'a> DataConnection<'a> {
         let (credentials, note) = self.credentials(&target);
         let mut route =
             CommandRoute { credentials, notes: Vec::from_iter(note), ..CommandRoute::default() };
-        let is_unseen = self.evidence().is_none_or(DataEvidence::is_empty)
+        let is_login_unknown = self.evidence().is_none_or(DataEvidence::is_empty)
             && self.state.presence != MemberPresence::Answers;
-        if is_unseen
+        if is_login_unknown
             && !self.needs_login()
             && matches!(fix, Fix::Remove { .. } | Fix::Promote { .. })
         {
@@ -266,7 +272,8 @@ impl<'a> DataConnection<'a> {
     }
 }
 
-/// Only the containers of a network can resolve each other's names.
+/// Returns whether the host is a bare name, which may resolve only among the containers of one
+/// network.
 fn may_be_container_name(url: &Url) -> bool {
     let host = Endpoint::of(url).name;
     host != "localhost" && !host.contains(['.', ':'])

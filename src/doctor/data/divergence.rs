@@ -33,15 +33,18 @@ impl DataComparison {
                 this.compare(*one, *other);
             }
         }
-        // A voter has one vote however many copies of it there are, and none without a copy.
+        // Give each voter one vote, however many copies of it there are. A voter without a copy
+        // gets a position that matches no input.
         let votes: Vec<_> =
             voters.iter().map(|id| best_copy(subjects, *id).unwrap_or(u64::MAX)).collect();
         let outvoted = this.agreement.outvoted(&votes);
 
-        // Writes that the majority lacks may have been acknowledged, so the operator must decide.
+        // Blame nobody if the majority lacks writes. They may have been acknowledged, so the
+        // operator must decide.
         let majority_lacks_writes =
             this.shortfalls.iter().any(|[_, ahead]| outvoted.contains(ahead));
-        // The same holds for a member that --force-new-cluster removed, leaving a majority of one.
+        // Also blame nobody if --force-new-cluster has removed the outvoted member, and left a
+        // majority of one.
         let is_removed = |at: &u64| subjects[*at as usize].evidence.removal().is_some();
         let majority_was_forced = voters.len() == 1 && outvoted.iter().any(is_removed);
         if majority_lacks_writes || majority_was_forced {
@@ -59,8 +62,8 @@ impl DataComparison {
         let is_damaged =
             |at: u64| subjects[at as usize].evidence.report.verdict() == Severity::Damaged;
         for ([one, other], _) in self.agreement.differences() {
-            let is_settled = self.wrong.contains(&one) || self.wrong.contains(&other);
-            if !is_settled && is_damaged(one) != is_damaged(other) {
+            let has_wrong_side = self.wrong.contains(&one) || self.wrong.contains(&other);
+            if !has_wrong_side && is_damaged(one) != is_damaged(other) {
                 self.wrong.insert(if is_damaged(one) { one } else { other });
             }
         }
@@ -75,7 +78,7 @@ impl DataComparison {
             Ok(found) => found,
             Err(error) => return gap(&error.to_string()),
         };
-        let is_short = first.index.min(second.index) > 0
+        let one_lacks_revisions = first.index.min(second.index) > 0
             && (first.falls_short_of(second) || second.falls_short_of(first));
         let is_first_lower = first.revision < second.revision;
         let relation = match rows {
@@ -83,13 +86,13 @@ impl DataComparison {
                 let key = key.escape_ascii();
                 let mut evidence =
                     format!("{one} and {other} differ at revision {revision}, in key {key}");
-                if is_short {
+                if one_lacks_revisions {
                     let lower = if is_first_lower { one } else { other };
                     evidence += &format!("; {lower} has too few revisions for its applied index");
                 }
                 Relation::Different { evidence }
             }
-            Divergence::Consistent { .. } | Divergence::Unknown if is_short => {
+            Divergence::Consistent { .. } | Divergence::Unknown if one_lacks_revisions => {
                 if rows != Divergence::Unknown {
                     self.shortfalls.push(if is_first_lower { [i, j] } else { [j, i] });
                 }

@@ -60,7 +60,7 @@ impl DataEvidence {
             let page_size = Metas::read(image)?.page_size.map_or(0, u64::from);
             Ok((buckets, page_size, wal.unwrap_or_default()))
         });
-        // The report already names a file that cannot be read.
+        // Ignore the error if a file cannot be read, because the report already names that file.
         let (buckets, page_size, wal) =
             if has_unread_file { content.unwrap_or_default() } else { content? };
         let mut evidence = Self {
@@ -92,7 +92,8 @@ impl DataEvidence {
         self.members = stored_members(&report);
         let newest = sources.iter().find(|source| !source.members.is_empty());
         self.members_index = newest.map_or(0, |source| source.index);
-        // The WAL's commit index is not synced, so the database can know of a later change.
+        // Add the later changes that the database knows. The WAL can lack them, because its commit
+        // index is not synced.
         if let Ok(database) = &report.database
             && database.index > self.members_index
         {
@@ -123,7 +124,8 @@ impl DataEvidence {
                 self.members.remove(id);
             }
         }
-        // A database can list stale members, so an addition also needs its entry in the WAL.
+        // Accept an added member only if the WAL has its entry, because a database can list stale
+        // members.
         for (id, facts) in &database.members {
             if self.wal.late_changes.contains(id) {
                 self.members.entry(*id).or_insert_with(|| facts.clone());
@@ -185,9 +187,10 @@ impl DataEvidence {
 
     /// Returns whether this is the directory of a member that never joined, or that was wiped.
     pub(crate) fn is_empty(&self) -> bool {
-        // Each founder of a cluster logs one entry per member before it contacts the others.
+        // Allow one entry per member, which each founder of a cluster logs before it contacts the
+        // others.
         let founders = if self.members.len() > 1 { self.members.len() as u64 } else { 0 };
-        // Any other damage could hide data.
+        // Allow only findings about something that is missing. Any other damage could hide data.
         let is_absence = |cause: &FindingCause| {
             matches!(
                 cause,
@@ -270,7 +273,8 @@ impl DataEvidence {
 
     pub(crate) fn removal(&self) -> Option<Removal> {
         let id = self.own_id?;
-        // A restore by etcd 3.4 keeps the removed IDs of the old cluster, and can reuse one.
+        // Require that the ID is no member either. A restore by etcd 3.4 keeps the removed IDs of
+        // the old cluster, and can reuse one.
         if self.removed.contains(&id) && !self.members.contains_key(&id) {
             return Some(Removal::Committed);
         }

@@ -5,7 +5,8 @@ use crate::base::text::size::humanize;
 use crate::inspect::analysis::Top;
 use crate::ops::space::fits;
 
-/// Leases and users also take room, so the keys must have a notable share.
+/// Returns whether the database would still be too large after a compaction, because of its keys.
+/// Leases and users also take room, so the keys must fill over a tenth of the quota.
 pub(super) fn is_full_of_live_keys(top: &Top, quota: i64) -> bool {
     !fits(top.size_after_compact_and_defrag.cast_signed(), quota)
         && top.usage.total.live_bytes.cast_signed() > quota / 10

@@ -69,7 +69,8 @@ pub(in crate::doctor) fn is_unused(evidence: &DataEvidence) -> bool {
         || (has_no_rows && evidence.wal.last_write == 0 && evidence.damage().next().is_none())
 }
 
-/// Names a data directory inside `data`. Beside data that was in use, that is only an old copy.
+/// Names a data directory inside `data`. Call this only if `data` is unused, because a nested
+/// directory is otherwise just an old copy.
 pub(in crate::doctor) fn nested_data(data: &Path) -> Option<String> {
     let nested = data_dir::nested_data_dir(data)?;
     Some(format!(

@@ -9,7 +9,8 @@ use crate::base::os::procfs;
 use crate::doctor::repair::{Disk, FreeBytes, MemberPresence, MemberState};
 use crate::format::data_dir::layout;
 
-/// `data` is the data directory, if it is on this machine.
+/// Returns what the lock and `/proc` show about the member. `data` is the data directory, if it is
+/// on this machine.
 pub(crate) fn observe(data: Option<&Path>, evidence: Option<&DataEvidence>) -> MemberState {
     let is_locked = evidence.is_some_and(|it| it.report.live);
     let open_file = if is_locked { None } else { data.and_then(find_deleted_database) };
@@ -19,7 +20,8 @@ pub(crate) fn observe(data: Option<&Path>, evidence: Option<&DataEvidence>) -> M
     let presence = if is_locked || is_held {
         MemberPresence::Runs
     } else if is_missing {
-        // `/proc` does not show the processes of other users or PID namespaces.
+        // A process can still hold the deleted file unseen, because `/proc` does not show those of
+        // other users or PID namespaces.
         MemberPresence::Unknown
     } else {
         MemberPresence::Down
@@ -38,7 +40,8 @@ pub(crate) fn observe(data: Option<&Path>, evidence: Option<&DataEvidence>) -> M
     }
 }
 
-/// etcd keeps its lock on a deleted database, so only the processes with a lock are searched.
+/// Returns the path in `/proc` of a deleted database that a process still has open. etcd keeps its
+/// lock on that file, so this searches only the processes with a lock.
 fn find_deleted_database(data: &Path) -> Option<PathBuf> {
     let writers = procfs::flocks().into_iter().filter(|lock| !lock.is_shared);
     writers.map(|lock| lock.pid).find_map(|pid| find_descriptor(pid, data))
@@ -52,7 +55,7 @@ fn find_descriptor(pid: u32, data: &Path) -> Option<PathBuf> {
         let file = fs::read_link(descriptor).unwrap_or_default();
         let file = file.to_string_lossy();
         let Some(directory) = file.strip_suffix(&suffix) else { return false };
-        // A container has its own path for the directory.
+        // Compare the inodes, because a container has its own path for the directory.
         let seen = procfs::entry(pid, &format!("root{directory}"));
         inode(data).map_or(data == Path::new(directory), |own| inode(&seen) == Some(own))
     })

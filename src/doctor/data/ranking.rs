@@ -34,7 +34,8 @@ pub(super) fn rank<'s, 'i>(
     }
     ranked.sort_by_key(|member| {
         let state = member.report.state;
-        // A newer log does not make up for wrong data, but it outweighs an obstacle to a start.
+        // Rank by the fault of the data, then by the log, and then by any obstacle to a start. A
+        // newer log does not make up for wrong data.
         let needs_attention = state != State::Sound;
         (data_fault(state), Reverse(member.log), needs_attention, Reverse(member.report.revision))
     });
@@ -51,9 +52,10 @@ fn data_fault(state: State) -> u8 {
     }
 }
 
-/// `committed` is the highest commit index of `all` members.
+/// Measures the log of `member`. `committed` is the highest commit index of `all` members.
 fn completeness(member: &MemberReport, all: &[MemberReport], committed: u64) -> Completeness {
-    // A log that ends in a later term has replaced this one's uncommitted entries from there on.
+    // Count no entry past the end of a log from a later term. That log has replaced this one's
+    // uncommitted entries from there on.
     let mut limit = committed;
     for other in all {
         if other.state != State::Empty && other.last_term > member.last_term {

@@ -14,7 +14,7 @@ type Members = BTreeMap<u64, MemberFacts>;
 /// Compares the members with those in the files that a restore has set aside.
 pub(super) fn warning(subject: &ExaminedInput<'_>) -> Option<String> {
     let evidence = &subject.evidence;
-    // A cluster that has lost members by a removal is meant to be smaller.
+    // Say nothing after a removal, because the cluster is then meant to be smaller.
     if evidence.members.is_empty() || !evidence.removed.is_empty() {
         return None;
     }
@@ -24,9 +24,10 @@ pub(super) fn warning(subject: &ExaminedInput<'_>) -> Option<String> {
 }
 
 fn newest_old_files(member: &Path) -> Option<PathBuf> {
-    // The input can be a renamed copy, such as `member.bak`.
+    // Drop the extension, because the input can be a renamed copy, such as `member.bak`.
     let member = member.with_extension("");
-    // An undo leaves `member.undone` in place of `member.old`, and the next restore skips that number.
+    // Continue past a number that an undo has used. It leaves `member.undone` in place of
+    // `member.old`, and the next restore skips that number.
     let was_used = |old: &PathBuf| {
         old.is_dir() || Path::new(&layout::undone_name(&old.to_string_lossy())).exists()
     };

@@ -15,8 +15,9 @@ use crate::format::schema::{Bucket, MAX_LEARNERS, quorum};
 use crate::format::wal::Fault;
 use crate::inspect::verify::{Finding, FindingCause, Severity};
 
-/// etcd 3.6 and later serve once the entry that publishes the member is past the database's index.
-/// The election and each attempt add one entry, and etcd makes three attempts within 15 seconds.
+/// The number of skipped entries that delays a start only briefly. etcd 3.6 and later serve once
+/// the entry that publishes the member is past the database's index. The election and each attempt
+/// add one entry, and etcd makes three attempts within 15 seconds.
 const QUICKLY_SKIPPED: u64 = 3;
 /// Skipping this many entries takes up to a minute, which a supervisor may or may not allow.
 const SLOWLY_SKIPPED: u64 = 8;
@@ -91,12 +92,15 @@ impl<'e> Boot<'e> {
             FindingCause::Membership(minors) => minors.contains(&minor),
             FindingCause::MemberRemoved => true,
             FindingCause::IndexBeyondWal(..=QUICKLY_SKIPPED) => false,
-            // The peers know that this member has already been bootstrapped.
+            // The start fails, because the peers know that this member has already been
+            // bootstrapped.
             FindingCause::WalMissing if has_peers => true,
-            // A new leader sends the missing entries. One that remembers them as stored does not.
+            // The outcome depends on the leader. A new one sends the missing entries, but one that
+            // remembers them as stored does not.
             FindingCause::IndexBeyondWal(_) if has_peers => return StartForecast::Unknown,
             FindingCause::NoHardState if has_peers && minor <= 6 => return StartForecast::Unknown,
-            // These releases publish the member in the v2 store, which skips no entry.
+            // These releases start, because they publish the member in the v2 store, which skips no
+            // entry.
             FindingCause::IndexBeyondWal(_) | FindingCause::WalMissing if minor <= 5 => false,
             FindingCause::IndexBeyondWal(_) | FindingCause::WalMissing => {
                 let is_soon_over = self.skipped_entries(cause) <= SLOWLY_SKIPPED;
@@ -124,7 +128,7 @@ impl<'e> Boot<'e> {
             | FindingCause::Version
             | FindingCause::OtherCluster => minor >= 6,
             FindingCause::Undecodable(_) => true,
-            // Restore needs the buckets that a server would create.
+            // A server creates a missing bucket, but the restore of a file needs it.
             FindingCause::MissingBucket(_) => self.evidence.directory.is_none(),
             // etcd 3.6 applies the first membership change again, and panics.
             FindingCause::IndexMissing => minor == 6,
@@ -168,7 +172,8 @@ impl<'e> Boot<'e> {
         self.evidence.report.database.as_ref().and_then(|it| it.consistent_index).unwrap_or(0)
     }
 
-    /// bbolt walks the whole tree when it opens a file, to find the free pages.
+    /// Returns whether a damaged page makes the start fail. bbolt walks the whole tree when it
+    /// opens a file, to find the free pages.
     fn rejects_page(&self, wrong: &Problem) -> bool {
         match wrong {
             Problem::Empty => self.evidence.directory.is_none() || self.database_is_behind(),
@@ -185,12 +190,14 @@ impl<'e> Boot<'e> {
         }
     }
 
-    /// etcd checks the checksums of all segments, but only uses the records after its snapshot.
+    /// Returns whether a damaged WAL record makes the start fail. etcd checks the checksums of all
+    /// segments, but only uses the records after its snapshot.
     fn rejects_record(&self, finding: &Finding, fault: &Fault) -> bool {
         let segments = self.evidence.start_files.as_ref().map_or(&[][..], |files| &files.segments);
         let number = segments.iter().position(|name| finding.file.ends_with(name.to_string()));
         match fault {
-            // etcd truncates the last segment here. Another finding reports lost applied entries.
+            // These are fatal except in the last segment, which etcd truncates at that point.
+            // Another finding reports lost applied entries.
             Fault::Cut { .. }
             | Fault::Length { .. }
             | Fault::Hidden { .. }
@@ -241,10 +248,11 @@ impl<'e> Boot<'e> {
     /// etcd 3.7 waits for their votes.
     pub(super) fn zombies(&self) -> Option<Zombies> {
         let evidence = self.evidence;
-        // A later entry may remove a stored member, and the WAL may not record that it added one.
-        let is_explained = |id| evidence.wal.late_changes.contains(&id);
+        // Ignore a member with a late change. A later entry may remove a stored member, and the WAL
+        // may not record that it added one.
+        let has_late_change = |id| evidence.wal.late_changes.contains(&id);
         let stored =
-            evidence.buckets.members().filter(|one| !one.is_learner && !is_explained(one.id));
+            evidence.buckets.members().filter(|one| !one.is_learner && !has_late_change(one.id));
         let ids: Vec<_> = stored
             .filter(|member| !evidence.members.contains_key(&member.id))
             .map(|member| format!("{:x}", member.id))
@@ -298,7 +306,8 @@ impl<'e> Boot<'e> {
             return Some(Blocker { reason, remedy: cancel_downgrade(target), effect });
         }
         let cluster = [evidence.buckets.cluster_version(), evidence.wal.cluster_version.clone()];
-        // A new cluster has version 3.0 until its members have exchanged their versions.
+        // Ignore version 3.0, which a new cluster has until its members have exchanged their
+        // versions.
         let cluster = cluster.into_iter().flatten().filter(|it| it.major == 3 && it.minor > 0);
         let stored = cluster
             .map(|it| it.minor)
@@ -325,7 +334,8 @@ impl<'e> Boot<'e> {
         let Self { evidence, minor, snapshot, newest_data, .. } = *self;
         let required = evidence.required_version().filter(|it| it.minor() > newest_data)?;
         let in_snap = evidence.start_files.as_ref().and_then(|files| files.v2_version.as_ref());
-        // etcd 3.4 does not read the entry in the form of 3.6.
+        // For etcd 3.4, count only the v2 entries, because it does not read the form that 3.6
+        // writes.
         let replayed = evidence.wal.version_changes.iter();
         let replayed = replayed.filter(|it| it.index > snapshot && (it.is_v2 || minor > 4));
         let seen = replayed.map(|it| it.minor).chain(in_snap.map(|it| it.minor)).max();
@@ -448,7 +458,8 @@ impl<'e> Boot<'e> {
                 self.take_snapshot()
             )
         } else if can_serve_v2 {
-            // While any member has that API on, the next entry can follow the snapshot.
+            // Turn the API off first. While any member has it on, another v2 entry can follow the
+            // snapshot.
             format!("{TURN_OFF_V2_API} {}", self.take_snapshot())
         } else {
             self.take_snapshot()

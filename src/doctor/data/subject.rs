@@ -68,7 +68,7 @@ impl<'a> ExaminedInput<'a> {
         let site = find_site(self.settings, data.as_deref(), self.input.wal_dir);
         let mut state = MemberState { cluster: self.cluster(), ..self.state.clone() };
         if !state.is_up() && !self.is_configured() {
-            // The disk of a copy says nothing about the member's own.
+            // Forget the free space of a copy's disk, which says nothing about the member's own.
             state.disk.free.data = None;
         }
         RepairMember { identity, site, state }
@@ -205,7 +205,8 @@ impl<'a> ExaminedInput<'a> {
         let wal = &source.evidence.wal;
         let has_peers = !source.evidence.other_voters().is_empty();
         let old_cluster = wal.writer.map_or(wal.last_index, |writer| writer.cluster_id);
-        // Clients that have seen a later revision would keep stale caches and miss events.
+        // Bump the revision if the restored data may be older than what clients have seen. They
+        // would otherwise keep stale caches and miss events.
         let needs_bump = has_peers
             || !wal.is_full_history
             || wal.end_problem.is_some()
@@ -222,10 +223,11 @@ impl<'a> ExaminedInput<'a> {
             member,
             salvage: Some(Salvage {
                 input: source.path(),
-                // `salvage` rejects a WAL directory that is lost.
+                // Leave out a lost WAL directory, which `salvage` would reject.
                 wal_dir: source.input.wal_dir.filter(|wal| wal.is_dir()),
                 bases: bases.iter().map(|base| base.path()).collect(),
-                // The leader acknowledges a write before the followers record that it is committed.
+                // With peers, include the uncommitted entries, because the leader acknowledges a
+                // write before the followers record that it is committed.
                 include_uncommitted: has_peers && wal.last_index > wal.committed,
                 uses_backup,
                 content: DataContent {
@@ -234,10 +236,12 @@ impl<'a> ExaminedInput<'a> {
                 },
                 members_in_file: in_file.map(|members| members.len()),
             }),
-            // A cluster that began with this member would get its old ID again.
+            // Use a new token if there were other members. A cluster that began with this member
+            // would otherwise get its old ID again.
             token: (has_peers || source.evidence.members.len() > 1).then(|| new_token(old_cluster)),
             bump: if needs_bump { REVISION_BUMP } else { 0 },
-            // The bump alone tells the restored data from an empty store, and allows for an accepted loss.
+            // With a bump, expect no more than the bump. It already tells the restored data from an
+            // empty store, and this allows for an accepted loss.
             revision: if needs_bump { 1 } else { source.evidence.proven_revision() },
             lacks_wal: self.settings.is_complete
                 && self.evidence.directory.as_ref().is_some_and(|it| lacks_segments(it.wal())),

@@ -90,7 +90,8 @@ impl WalContent {
             committed_term: if applied > Some(last) { buckets.meta().term.unwrap_or(0) } else { 0 },
             ..Self::default()
         };
-        // Without a database, as in etcd 2, only the v2 store keeps the version after a purge of the WAL.
+        // Fall back on the v2 store. Without a database, as in etcd 2, only it keeps the version
+        // after a purge of the WAL.
         let stored = log.v2_store().and_then(|store| Version::parse(&store.version?));
         content.cluster_version =
             stored.filter(|version| version.major == 2 || buckets.cluster_version().is_none());
@@ -174,7 +175,8 @@ impl WalContent {
                 }
             }
             Ok(EntryPayload::V3(request)) => {
-                // A health check also logs an alarm request, which only lists the alarms.
+                // Count only an activation, because a health check also logs an alarm request,
+                // which only lists the alarms.
                 let raises_alarm =
                     request.alarm.is_some_and(|it| it.action == AlarmAction::Activate as i32);
                 self.has_restriction |= request.auth_enable.is_some() || raises_alarm;

@@ -62,7 +62,7 @@ pub(super) fn about_version(
         return None;
     }
     let assumed = evidence.written_by();
-    // Every new cluster records 3.0 until all of its members have answered.
+    // Ignore 3.0, which every new cluster records until all of its members have answered.
     let old = evidence.cluster_version().filter(|it| it.major == 3 && it.minor > 0);
     Some(match old {
         Some(old) => format!(

@@ -3,7 +3,10 @@
 use super::situation::{Doctor, Fault, Run, Situation};
 use crate::ops::membership::{self, ClusterObservation};
 
-/// Sets of keys, as bits.
+/// The position of m1, the member under repair.
+pub(super) const M1: usize = 0;
+
+/// The model tracks three groups of keys. A set of them is a bit mask.
 pub(super) const CURRENT_KEYS: u8 = 1;
 pub(super) const HISTORY: u8 = 2;
 pub(super) const RARE_KEY: u8 = 4;
@@ -143,7 +146,7 @@ impl Cluster {
             stored_keys: CURRENT_KEYS | HISTORY,
         };
         let mut members: Vec<_> = situation.members.iter().enumerate().map(member).collect();
-        let own = &mut members[0];
+        let own = &mut members[M1];
         match situation.fault {
             Fault::Damaged => own.files = Files::Unusable,
             Fault::LostFile => {
@@ -153,11 +156,12 @@ impl Cluster {
             Fault::Ahead => own.served_keys |= RARE_KEY,
             _ => {}
         }
-        // `ekctl doctor` sees an outage in the members themselves.
-        let is_plain = situation.doctor == Doctor::Cluster && situation.fault == Fault::Outage;
+        // For `ekctl doctor`, an outage is only the state of the members, so record no fault.
+        let is_only_outage =
+            situation.doctor == Doctor::Cluster && situation.fault == Fault::Outage;
         let mut cluster = Self {
             members,
-            fault: (!is_plain).then_some(situation.fault),
+            fault: (!is_only_outage).then_some(situation.fault),
             knows_new_url: false,
             is_restored: false,
             version: 0,
@@ -185,7 +189,8 @@ impl Cluster {
 
     /// Returns whether a write can commit.
     pub(super) fn has_quorum(&self) -> bool {
-        self.has_quorum_without(usize::MAX)
+        const NOBODY: usize = usize::MAX;
+        self.has_quorum_without(NOBODY)
     }
 
     pub(super) fn has_quorum_without(&self, absent: usize) -> bool {
@@ -242,7 +247,7 @@ impl Cluster {
         member.files = Files::Sound;
         member.served_keys = member.stored_keys;
         member.has_quota = member.settings.has_quota;
-        if at == 0 && self.knows_new_url {
+        if at == M1 && self.knows_new_url {
             self.fault = None;
         }
         Ok(())
@@ -259,7 +264,7 @@ impl Cluster {
         require(!member.runs, Failure::Harm("the files of a running member move"))?;
         self.saved_keys |= std::mem::take(&mut member.stored_keys);
         member.files = Files::Empty;
-        if at == 0 {
+        if at == M1 {
             self.fault = None;
         }
         Ok(())
@@ -273,8 +278,8 @@ impl Cluster {
             member.is_listed = false;
             member.files = Files::Unusable;
         }
-        self.set_data_aside(0)?;
-        let own = &mut self.members[0];
+        self.set_data_aside(M1)?;
+        let own = &mut self.members[M1];
         own.is_listed = true;
         own.is_learner = false;
         own.stored_keys = self.saved_keys;

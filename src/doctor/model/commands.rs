@@ -1,7 +1,7 @@
 //! What the commands of a plan do. A command that is not listed here fails the test.
 
 use super::cluster::Failure::{self, *};
-use super::cluster::require;
+use super::cluster::{M1, require};
 use super::doctors::LISTENER;
 use super::operator::{Operator, Surprise};
 use super::sentences::{Fact, Host};
@@ -10,6 +10,17 @@ use crate::ops::membership::{Forecast, MembershipRisk, ProposedChange};
 
 const UNKNOWN: Failure = Impossible("unknown command");
 const MANIFEST: &str = "/model/manifests/etcd.yaml";
+
+/// The command with which a plan ends.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum HealthCheck {
+    /// `ekctl doctor`, which asks every member, and accepts a learner.
+    Doctor,
+    /// `endpoint health --cluster`, which reads from every member.
+    AllEndpoints,
+    /// `endpoint health` without `--cluster`.
+    GivenEndpoints,
+}
 
 /// Returns the position of the member with this name or ID.
 fn position(word: &str) -> usize {
@@ -25,10 +36,11 @@ impl Operator<'_> {
         let words: Vec<_> = command.split(' ').collect();
         match words[0] {
             "ekctl" => {
-                // The addresses and the certificates are those of the doctor's machine.
-                let is_home = self.host == Host::Doctor
-                    || (self.host == Host::Node(0) && self.situation.doctor != Doctor::Cluster);
-                require(is_home, Harm("a command runs on the wrong host"))?;
+                // Require the doctor's machine, because the command uses its addresses and
+                // certificates.
+                let is_on_doctors_machine = self.host == Host::Doctor
+                    || (self.host == Host::Node(M1) && self.situation.doctor != Doctor::Cluster);
+                require(is_on_doctors_machine, Harm("a command runs on the wrong host"))?;
                 self.ekctl(&words[1..], text)
             }
             "docker" | "kubectl" | "(kubectl" => self.remote_control(&words),
@@ -62,15 +74,15 @@ impl Operator<'_> {
             ["grep", ..] => require(member.settings.joins_existing, Impossible("no such setting")),
             ["k3s", "certificate", "rotate", ..] => {
                 require(!member.runs, Impossible("k3s must be stopped"))?;
-                if at == 0 {
+                if at == M1 {
                     self.cluster.fault = None;
                 }
                 Ok(())
             }
-            ["ekutl" | "k3s", ..] if at > 0 => Err(Harm("a command runs on the wrong host")),
+            ["ekutl" | "k3s", ..] if at != M1 => Err(Harm("a command runs on the wrong host")),
             ["ekutl", "salvage", ..] => self.write_copy(),
             ["ekutl", "snapshot", "restore", ..] | ["k3s", "server", "--cluster-reset", ..] => {
-                self.subject = 0;
+                self.subject = M1;
                 self.write_copy().and_then(|()| self.cluster.restore())
             }
             ["mv", path, _] if path.ends_with("kube-apiserver.yaml") => Ok(()),
@@ -83,13 +95,13 @@ impl Operator<'_> {
 
     /// Runs a command that reaches the container or the Pod of m1 from any machine.
     fn remote_control(&mut self, words: &[&str]) -> Result<(), Failure> {
-        let own = &mut self.cluster.members[0];
+        let own = &mut self.cluster.members[M1];
         match words {
-            ["docker", "stop", _] => self.stop(0),
-            ["docker", "start", _] | ["kubectl", .., "--replicas=3"] => self.start(0),
+            ["docker", "stop", _] => self.stop(M1),
+            ["docker", "start", _] | ["kubectl", .., "--replicas=3"] => self.start(M1),
             ["docker", "restart", _]
             | ["docker", "compose", .., "--force-recreate", _]
-            | ["kubectl", .., "delete", "pod", _] => self.restart(0),
+            | ["kubectl", .., "delete", "pod", _] => self.restart(M1),
             ["kubectl", .., "--replicas=0"] => {
                 (0..self.cluster.members.len()).try_for_each(|at| self.stop(at))
             }
@@ -100,7 +112,7 @@ impl Operator<'_> {
                     result => result,
                 }
             }
-            ["docker", "run", .., "mv", _, _] | ["(kubectl", ..] => self.cluster.set_data_aside(0),
+            ["docker", "run", .., "mv", _, _] | ["(kubectl", ..] => self.cluster.set_data_aside(M1),
             ["kubectl", _, _, "set", "env", .., change] => {
                 own.settings.joins_existing = change.ends_with("=existing");
                 Ok(())
@@ -115,9 +127,16 @@ impl Operator<'_> {
     fn ekctl(&mut self, words: &[&str], text: &str) -> Result<(), Failure> {
         let (targets, reaches_stranger) = self.resolve(words);
         match words {
-            ["doctor", ..] => return self.check_health(true, false).and(self.check_repaired()),
+            ["doctor", ..] => {
+                return self.check_health(HealthCheck::Doctor).and(self.check_repaired());
+            }
             ["endpoint", "health", flag, ..] => {
-                return self.check_health(*flag == "--cluster", *flag == "--cluster");
+                let check = if *flag == "--cluster" {
+                    HealthCheck::AllEndpoints
+                } else {
+                    HealthCheck::GivenEndpoints
+                };
+                return self.check_health(check);
             }
             ["endpoint", "status", "--member=1", ..] if self.surprise == Surprise::AddressTaken => {
                 return Err(Stranger);
@@ -134,8 +153,8 @@ impl Operator<'_> {
             }
             _ => {}
         }
-        let has_user = self.situation.has_password == words.contains(&"--user");
-        require(has_user || self.knows(Fact::MayNeedUser), Impossible("no user"))?;
+        let user_flag_is_correct = self.situation.has_password == words.contains(&"--user");
+        require(user_flag_is_correct || self.knows(Fact::MayNeedUser), Impossible("no user"))?;
         let first = self.log_in(&targets)?;
         match words {
             ["snapshot", "save", file, ..] => return self.save(first, file),
@@ -145,10 +164,11 @@ impl Operator<'_> {
         let members = &self.cluster.members;
         match words {
             ["export", _, file, ..] => self.save(first, file),
-            ["diff", ..] => require(
-                members[self.subject].served_keys & !members[first].served_keys == 0,
-                MissingKey,
-            ),
+            ["diff", ..] => {
+                // The sets of keys are bit masks.
+                let missing_keys = members[self.subject].served_keys & !members[first].served_keys;
+                require(missing_keys == 0, MissingKey)
+            }
             ["status", "--can-stop", member, ..] => {
                 let Some(at) = self.select(member)? else { return Ok(()) };
                 self.spare = Some(at);
@@ -157,7 +177,7 @@ impl Operator<'_> {
             ["member", "add", name, ..] => {
                 let at = position(name);
                 self.cluster.add_learner(at)?;
-                if at == 0 { self.write_copy() } else { Ok(()) }
+                if at == M1 { self.write_copy() } else { Ok(()) }
             }
             ["member", "promote", member, ..] => self.cluster.promote(position(member)),
             ["member", verb @ ("remove" | "update"), member, ..] => {
@@ -183,9 +203,12 @@ impl Operator<'_> {
         if words.contains(&"--compact") {
             self.cluster.compact();
         }
-        // Only the user can see a disk that the doctor cannot.
-        let is_warned = !self.sees_disk() && text.contains("free on its disk");
-        require(self.situation.room >= IN_USE || !is_warned, NoRoom)?;
+        // If the doctor cannot see the disk, the plan tells the user to check the free space. The
+        // user then stops here if there is too little.
+        let user_checks_space = !self.sees_disk() && text.contains("free on its disk");
+        if user_checks_space && self.situation.room < IN_USE {
+            return Err(NoRoom);
+        }
         if words.contains(&"--disarm") {
             self.cluster.fault = None;
         }
@@ -200,11 +223,12 @@ impl Operator<'_> {
         let at = position(word);
         let member = &self.cluster.members[at];
         let is_id = word.starts_with(|c: char| c.is_ascii_digit());
-        // `ekctl doctor` has the current IDs.
-        let has_id = !member.has_new_id || self.situation.doctor == Doctor::Cluster;
-        let is_found = if is_id { has_id } else { member.has_name };
-        let is_repeated = !member.has_name && self.knows(Fact::RepeatIfUnstarted);
-        if member.is_listed && (is_found || is_repeated) {
+        // An ID from the files is outdated after the member was added again. `ekctl doctor` reads
+        // the IDs from the cluster, so they are current.
+        let id_is_current = !member.has_new_id || self.situation.doctor == Doctor::Cluster;
+        let is_found = if is_id { id_is_current } else { member.has_name };
+        let user_retries_with_id = !member.has_name && self.knows(Fact::RepeatIfUnstarted);
+        if member.is_listed && (is_found || user_retries_with_id) {
             Ok(Some(at))
         } else if !member.is_listed && self.knows(Fact::SkipIfRemoved) {
             Ok(None)
@@ -213,19 +237,21 @@ impl Operator<'_> {
         }
     }
 
-    /// The last checks also report the members that the plan does not repair.
-    fn check_health(&self, asks_all: bool, reads_all: bool) -> Result<(), Failure> {
+    /// Runs the last check of a plan. It can also report a member that the plan does not repair.
+    fn check_health(&self, check: HealthCheck) -> Result<(), Failure> {
         let members = &self.cluster.members;
-        let reads_learner = reads_all && members.iter().any(|it| it.is_listed && it.is_learner);
+        let reads_learner = check == HealthCheck::AllEndpoints
+            && members.iter().any(|it| it.is_listed && it.is_learner);
         require(!reads_learner, Impossible("a learner fails the health check"))?;
-        let shows_all = asks_all || !self.cluster.has_quorum();
+        let shows_all = check != HealthCheck::GivenEndpoints || !self.cluster.has_quorum();
         let unhealthy = members.iter().position(|it| shows_all && it.is_listed && !it.answers());
         unhealthy.map_or(Ok(()), |at| Err(Unhealthy(at)))
     }
 
     fn check_repaired(&self) -> Result<(), Failure> {
-        let is_gone = self.cluster.fault != Some(Fault::Full) && !self.cluster.members[0].is_listed;
-        require(self.cluster.fault.is_none() || is_gone, Impossible("the fault remains"))
+        let m1_is_removed =
+            self.cluster.fault != Some(Fault::Full) && !self.cluster.members[M1].is_listed;
+        require(self.cluster.fault.is_none() || m1_is_removed, Impossible("the fault remains"))
     }
 
     fn change_member(&mut self, verb: &str, at: usize, if_safe: bool) -> Result<(), Failure> {
@@ -260,7 +286,7 @@ impl Operator<'_> {
         let Some(given) = value("--endpoints") else {
             let targets = match (value("--member"), words[0]) {
                 (Some(list), _) => list.split(',').map(position).collect(),
-                (None, "snapshot" | "export") => vec![0],
+                (None, "snapshot" | "export") => vec![M1],
                 (None, _) => voters.collect(),
             };
             return (targets, false);
@@ -271,11 +297,12 @@ impl Operator<'_> {
         if !urls.starts_with("http") {
             return (voters.collect(), false);
         }
-        let member = |url: &str| position(url.rsplit(['.', ':']).nth(1).expect(url));
+        // The last number of an address is the member's: 10.0.0.2 is m2.
+        let member_at = |url: &str| position(url.rsplit(['.', ':']).nth(1).expect(url));
         let is_taken = self.surprise == Surprise::AddressTaken;
         let reaches_stranger = (is_taken && given.contains(LISTENER))
             || ((is_taken || self.situation.is_clone) && given.contains("//10.0.0.1:"));
-        (urls.split(',').map(member).collect(), reaches_stranger)
+        (urls.split(',').map(member_at).collect(), reaches_stranger)
     }
 
     /// Returns the first of `targets` that accepts a request.
@@ -289,16 +316,18 @@ impl Operator<'_> {
         Ok(first)
     }
 
-    /// A directory is known to be the member's own if it is locked, or if the settings name it.
+    /// Returns whether the doctor can measure the free space of m1. It must know that the directory
+    /// is the member's own, either from its lock or from the settings.
     fn sees_disk(&self) -> bool {
         use Supervisor::{Compose, Docker, StatefulSet};
         let Situation { doctor, supervisor, members, .. } = self.situation;
-        let is_named =
+        let settings_name_directory =
             *doctor != Doctor::Files && !matches!(supervisor, Docker | Compose | StatefulSet);
-        *doctor != Doctor::Cluster && (is_named || members[0].is_up())
+        *doctor != Doctor::Cluster && (settings_name_directory || members[M1].is_up())
     }
 
-    /// No etcd serves from the disk during this write, so the rule covers only a disk that was seen.
+    /// Writes a copy of the database. A full disk fails the test only if the doctor could see that
+    /// disk, because no etcd serves from it during this write.
     fn write_copy(&mut self) -> Result<(), Failure> {
         if self.sees_disk() { self.cluster.write(IN_USE) } else { Ok(()) }
     }

@@ -35,7 +35,7 @@ pub(super) const LISTENER: &str = "http://127.0.0.1:2379";
 const PAGE_SIZE: u64 = 4000;
 
 static OPENING: LazyLock<Opening> = LazyLock::new(Opening::default);
-/// The Pod has its owner's manifest, so nothing runs kubectl.
+/// A Pod that already has its owner's manifest, so that the planners do not run kubectl.
 static POD: LazyLock<Pod> = LazyLock::new(|| Pod {
     owner_manifest: Arc::new(recorded::stateful_set().into()),
     ..recorded::pod("etcd-1")
@@ -116,7 +116,7 @@ pub(super) fn after_restore(situation: &Situation, listed: &[usize]) -> Option<P
     Some(Procedure::new(rebuild::name_missing(&current, &old)?, []))
 }
 
-/// No path of the model exists, so the plans do not depend on this machine.
+/// Returns a path that does not exist, so that the plans do not depend on this machine.
 fn data_dir(situation: &Situation) -> &'static str {
     match situation.supervisor {
         Supervisor::K3s => "/model/var/lib/rancher/k3s/server/db/etcd",
@@ -162,7 +162,7 @@ pub(super) fn settings(situation: &Situation) -> MemberSettings {
     settings
 }
 
-/// The container has no named volume, so nothing runs the engine.
+/// Returns a container without a named volume, so that the planners do not run the engine.
 fn container(labels: &serde_json::Value) -> Workload {
     let mount = json!({"Type": "bind", "Source": "/model/etcd", "Destination": "/model/etcd"});
     let inspect = json!({"Config": {"Labels": labels}, "Mounts": [mount]});
@@ -226,7 +226,8 @@ pub(super) fn subject<'a>(
     }
 }
 
-/// Older releases report their status without a login. For newer ones, see [`Doctor::Config`].
+/// Returns the reply of an older release, which reports its status without a login.
+/// [`Doctor::Config`] covers the newer ones, which give the doctor no status.
 fn answer(situation: &Situation) -> MemberAnswer {
     let reply = match situation.members[0] {
         Run::Silent | Run::Down | Run::Unstarted | Run::Removed => MemberReply::None(String::new()),

@@ -8,18 +8,20 @@ use super::sentences::{Fact, Library, Script};
 use super::situation::{Doctor, Fault, ROOMS, Run, Situation, Supervisor};
 use super::{Violation, doctors, texts};
 
-/// A rebuild of five members can need one run to start a member, one to promote it, and one for
-/// each of the others.
+/// The limit on further runs of the doctor. A rebuild of five members can need one run to start a
+/// member, one to promote it, and one for each of the others.
 const MAX_RUNS: usize = 8;
 
-/// `first` has finished the plan with the index `option`.
+/// Interrupts a plan after each step, and checks that further runs finish the repair. `first` has
+/// followed the whole plan, which has the index `option`.
 pub(super) fn check(
     first: &Operator<'_>,
     option: usize,
     library: &mut Library,
 ) -> Result<(), Violation> {
     let situation = first.situation;
-    // These traits only add words to a plan, and a password is tried in the small clusters.
+    // Skip these situations. Little room and a clone only add words to a plan, and the small
+    // clusters already cover a password.
     let is_large = situation.members.len() > 3;
     if situation.room != ROOMS[0] || situation.is_clone || (situation.has_password && is_large) {
         return Ok(());
@@ -50,7 +52,7 @@ fn resume(
 ) -> Result<(), String> {
     for _ in 0..MAX_RUNS {
         cluster.room = ROOMS[0];
-        // The doctor says "would start" about a stopped member without a fault.
+        // Start a stopped m1 that has no fault, as a user does when the doctor says "would start".
         let own = &cluster.members[0];
         if first.situation.doctor != Doctor::Cluster
             && cluster.fault.is_none()
@@ -70,7 +72,7 @@ fn resume(
         }
         let needs_every_voter = operator.knows(Fact::NeedsEveryVoter);
         *cluster = operator.cluster;
-        // The first plan had not reached all members that were down.
+        // If the plan needs every voter, start those that the first plan had left down.
         if needs_every_voter {
             let mut all = 0..cluster.members.len();
             all.try_for_each(|at| cluster.bring_back(at)).map_err(|it| format!("{it:?}"))?;
@@ -88,7 +90,8 @@ fn is_as_good(cluster: &Cluster, goal: &Cluster) -> bool {
         && tolerance(cluster) >= tolerance(goal)
 }
 
-/// Runs the same doctor again. Once m1 is repaired, that refers to the advice of `ekctl doctor`.
+/// Runs the same doctor again. Once m1 is repaired, this runs `ekctl doctor` instead, to which the
+/// other doctors then refer.
 fn advise(
     first: &Situation,
     option: usize,
@@ -104,7 +107,8 @@ fn advise(
         return Some((Situation { doctor: Doctor::Node, ..seen }, scripts, 0));
     }
     let own = &cluster.members[0];
-    // A plan looks for parked manifests on the disk, so an integration test covers that plan.
+    // Hide the supervisor of a parked manifest. The real plan looks for such manifests on the disk,
+    // so an integration test covers it.
     if own.settings.is_parked {
         seen.supervisor = Supervisor::Unknown;
     }
@@ -112,13 +116,15 @@ fn advise(
     if first.doctor != Doctor::Cluster
         && let Some(fault) = cluster.fault.or(is_empty.then_some(Fault::Emptied))
     {
-        // The files still have the old members.
+        // Show a member that does not run in its original role, because the files still have the
+        // old membership.
         for (run, before) in seen.members.iter_mut().zip(&first.members) {
             if !run.is_up() {
                 *run = if before.is_learner() { Run::Unstarted } else { Run::Down };
             }
         }
-        // Without the settings and the log, the doctor can only name the guide.
+        // Give the doctor the settings. With only an empty directory, it can do no more than name
+        // the guide.
         if fault == Fault::Emptied && seen.doctor == Doctor::Files {
             seen.doctor = Doctor::Config;
         }
@@ -135,7 +141,7 @@ fn advise(
         let warning = doctors::after_restore(first, &Vec::from_iter(listed))?;
         scripts = Rc::from([library.read(warning)]);
     }
-    // One finding has the commands for all members that are down.
+    // Take the first plan with commands, because it covers all members that are down.
     let at = scripts.iter().position(|it| it.plan.has_commands()).unwrap_or(0);
     (!scripts.is_empty()).then_some((seen, scripts, at))
 }

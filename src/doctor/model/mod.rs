@@ -93,7 +93,8 @@ fn every_plan_follows_the_rules() {
     assert!(failed == 0, "{failed} of {} situations fail:\n{report}", situations.len());
 }
 
-/// A planner that printed no commands would follow every rule.
+/// Checks that common faults get a plan that finishes. The rules alone would accept a planner that
+/// prints no commands.
 #[test]
 fn ordinary_faults_are_repaired() {
     let mut library = Library::default();

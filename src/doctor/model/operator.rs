@@ -129,10 +129,10 @@ impl<'a> Operator<'a> {
 
     fn record(&mut self, line: &Line, step: &str) {
         let previous = self.trail.last().map_or(&self.before, |(state, _)| state);
-        let is_new = self.surprise == Surprise::None && *previous != self.cluster;
+        let changes_cluster = self.surprise == Surprise::None && *previous != self.cluster;
         let continues = self.knows(Fact::ContinuesItself)
             || line.text.ends_with("after an interruption, continue with the next step.");
-        if is_new && !continues {
+        if changes_cluster && !continues {
             self.trail.push((self.cluster.clone(), step.to_owned()));
         }
     }
@@ -141,7 +141,8 @@ impl<'a> Operator<'a> {
         self.facts.contains(&fact)
     }
 
-    /// A failure needs a reason that existed before the first step. No sentence alone excuses it.
+    /// Returns whether the rules allow this failure. Its reason must have existed before the first
+    /// step, and a warning in the plan is not enough.
     fn is_justified(&self, failure: Failure) -> bool {
         let Situation { doctor, fault, members, .. } = self.situation;
         let before = &self.before;
@@ -149,26 +150,27 @@ impl<'a> Operator<'a> {
         let is_surprise = matches!(self.surprise, Surprise::VoterFails | Surprise::VoterLags);
         let asks = matches!(doctor, Doctor::Node | Doctor::Cluster);
         let sees_all = *doctor == Doctor::Cluster || (asks && members[0] == Run::Answers);
-        let is_unseen = is_surprise || !sees_all;
+        let doctor_missed_it = is_surprise || !sees_all;
         let is_stated = |fact| is_surprise || self.knows(fact);
 
-        let lacks_voter = before.members.iter().any(|it| it.is_listed && !it.answers());
-        let lacks_voter = lacks_voter && is_unseen && is_stated(Fact::NeedsEveryVoter);
-        let others_fail = match failure {
+        let had_absent_member = before.members.iter().any(|it| it.is_listed && !it.answers());
+        let lacks_voter = had_absent_member && doctor_missed_it && is_stated(Fact::NeedsEveryVoter);
+        let others_were_unusable = match failure {
             NoAnswer => !others.iter().any(|it| it.is_voter() && it.answers()),
             _ => !before.has_quorum_without(0),
         };
-        let others_fail = others_fail && is_stated(Fact::NeedsQuorum);
+        let others_fail = others_were_unusable && is_stated(Fact::NeedsQuorum);
         match failure {
-            Needed(at) => is_unseen && !before.has_quorum_without(at),
+            Needed(at) => doctor_missed_it && !before.has_quorum_without(at),
             NoQuorum | NoLogin => lacks_voter || others_fail,
-            // Without a request, the doctor cannot know that a running member is silent.
+            // Allow this for a silent m1 if the doctor sent no request, because it could not know.
             NoAnswer => lacks_voter || others_fail || (!asks && members[0] == Run::Silent),
             VoterDown => {
                 is_stated(Fact::MayRefuseAddition)
                     && others.iter().any(|it| it.is_voter() && !it.runs)
             }
-            // The plan must repair m1, unless it is about the whole cluster.
+            // Allow only a member that was already unhealthy. That can be m1 only if the plan is
+            // about the whole cluster.
             Unhealthy(at) => {
                 let is_bystander = at > 0 || *doctor == Doctor::Cluster || *fault == Fault::Full;
                 is_bystander && !before.members[at].answers()
@@ -177,7 +179,8 @@ impl<'a> Operator<'a> {
             NoRoom => self.situation.room < ROOMS[1],
             Connected => self.surprise == Surprise::MemberReturns,
             Stranger => self.surprise == Surprise::AddressTaken,
-            // The plan that has added the member has stated its version, and a hint need not.
+            // Allow this for the hint about an unstarted member. The plan that added the member has
+            // already stated the version.
             TooOld => *doctor == Doctor::Cluster && members.contains(&Run::Unstarted),
             NoSuchMember | Impossible(_) | Harm(_) => false,
         }
@@ -284,7 +287,8 @@ impl<'a> Operator<'a> {
     pub(super) fn save(&mut self, at: usize, file: &str) -> Result<(), Failure> {
         self.cluster.saved_keys |= self.cluster.members[at].served_keys;
         self.saved.push(at);
-        // The operator saves a member of another node there, unless the plan has a command for it.
+        // This copy takes no room on the disk of m1. It goes to another disk, or the operator saves
+        // another member by hand, on that member's node.
         if file.contains("OTHER_DISK/") || (at > 0 && file.contains('`')) {
             return Ok(());
         }

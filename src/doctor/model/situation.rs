@@ -120,7 +120,7 @@ impl Situation {
             _ => Run::Learns,
         };
         let supervisor = if fault == Fault::Expired {
-            // Elsewhere, etcd loads a new certificate without a stop.
+            // Use k3s, because any other etcd loads a new certificate without a stop.
             Supervisor::K3s
         } else {
             match doctor {
@@ -182,12 +182,13 @@ impl Situation {
         };
         let suits_doctor = match self.doctor {
             Doctor::Files => self.supervisor == Supervisor::Unknown && !self.hides_metrics,
-            // Nobody reads the files of a Pod, so only its log shows a fault.
+            // A Pod can only be damaged here, because the doctor sees its log but not its files.
             Doctor::Config | Doctor::Node => !is_pod || self.fault == Fault::Damaged,
-            // It checks who answers at each URL, and needs a voter for the member list.
+            // `ekctl doctor` is not misled by a clone, because it checks who answers at each URL.
+            // It needs one voter for the member list.
             Doctor::Cluster => !self.is_clone && self.count(Run::Answers) > 0,
         };
-        // etcd allows one learner by default.
+        // Allow at most one learner, as etcd does by default, and require at least one voter.
         shows_fault && suits_doctor && self.count(Run::Learns) < self.members.len().min(2)
     }
 }
@@ -225,8 +226,9 @@ fn all_members() -> Vec<String> {
     all
 }
 
-/// The members decide the quorum, and the rest decides the commands. So every state of the members
-/// meets one node, and a few typical states meet every node.
+/// Returns the situations to check. The members decide the quorum, and the node's setup decides the
+/// commands. So this combines every state of the members with one setup, and a few typical states
+/// with every setup.
 pub(super) fn all() -> Vec<Situation> {
     use Fault::*;
     const TYPICAL: [&str; 5] = ["a", "d", "aaa", "daa", "aad"];

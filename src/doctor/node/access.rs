@@ -65,17 +65,21 @@ struct Entry {
 
 pub(super) fn check(member: &ExaminedMember<'_>, user: u32, found: &mut Findings) {
     let settings = member.settings;
-    let is_logged = member.failed_with(CauseId::PermissionDenied);
-    // A copy has other parent directories, and often other owners.
+    let has_logged_denial = member.failed_with(CauseId::PermissionDenied);
+    // The parent directories and the owners of a copy say nothing about etcd. Treat the files as
+    // the original if they are in place under `--root`, and etcd logged a denial.
     let is_denied_in_root =
-        is_logged && settings.root.directory().is_some() && member.is_in_place();
+        has_logged_denial && settings.root.directory().is_some() && member.is_in_place();
     let is_original = !member.may_be_copy() || is_denied_in_root;
     let needs = needs(member, is_original && settings.user_id.is_some());
     let existing =
         |(path, need): (PathBuf, Need)| Some(Entry { metadata: path.metadata().ok()?, path, need });
     let entries: Vec<_> = needs.into_iter().filter_map(existing).collect();
 
-    if member.may_be_copy() && !is_logged && entries.iter().all(|it| it.metadata.uid() != user) {
+    if member.may_be_copy()
+        && !has_logged_denial
+        && entries.iter().all(|it| it.metadata.uid() != user)
+    {
         if !entries.is_empty() {
             found
                 .skipped
@@ -84,13 +88,14 @@ pub(super) fn check(member: &ExaminedMember<'_>, user: u32, found: &mut Findings
         return;
     }
     let denied: Vec<_> =
-        entries.iter().filter(|it| is_denied(it, user, settings, is_logged)).collect();
+        entries.iter().filter(|it| is_denied(it, user, settings, has_logged_denial)).collect();
     if denied.is_empty() {
         return found.ruled_out.push(CauseId::PermissionDenied);
     }
     let text = describe(&denied, user);
-    if settings.user_id.is_none() && !is_logged {
-        // etcd often runs as root in a directory that belongs to another user.
+    if settings.user_id.is_none() && !has_logged_denial {
+        // The user is only a guess, so at most warn. etcd often runs as root in a directory that
+        // belongs to another user.
         if member.log.is_none() && !member.is_running() {
             found.warnings.push(format!(
                 "{text}; that user owns the data directory, and etcd fails if it runs as that user"
@@ -98,7 +103,7 @@ pub(super) fn check(member: &ExaminedMember<'_>, user: u32, found: &mut Findings
         }
         return;
     }
-    let (effect, text) = if settings.prepares_paths && !is_logged {
+    let (effect, text) = if settings.prepares_paths && !has_logged_denial {
         (StartForecast::Unknown, format!("{text}, unless the unit corrects that at the start"))
     } else {
         (StartForecast::Fails, text)
@@ -127,7 +132,8 @@ fn needs(member: &ExaminedMember<'_>, is_exact: bool) -> Vec<(PathBuf, Need)> {
     files.extend(settings.config_path.clone().map(|it| (it, Need::Read)));
     files.extend(logs.iter().map(|it| (it.clone(), Need::Append)));
 
-    // An argument can name the data by another path than etcd does.
+    // Take these paths from the settings, because an argument can name the data by another path
+    // than etcd uses.
     let data_dir = settings.data_dir().ok();
     let wal_dir = settings.path(Flag::WalDir).ok().flatten();
     let inside = [layout::DATABASE, layout::WAL].into_iter().filter_map(|path| {
@@ -142,7 +148,8 @@ fn needs(member: &ExaminedMember<'_>, is_exact: bool) -> Vec<(PathBuf, Need)> {
         }
     }
     if settings.has_host_paths && !settings.prepares_paths {
-        // Without any data, etcd creates its WAL beside --wal-dir, and then renames it.
+        // Also check the parent of --wal-dir. Without any data, etcd creates its WAL beside that
+        // directory, and then renames it.
         let new_wal =
             if member.is_empty { wal_dir.map(|wal| wal.with_extension("tmp")) } else { None };
         for path in data_dir.iter().chain(&new_wal).chain(&logs) {
@@ -165,7 +172,7 @@ fn parent_of_missing_part(path: &Path) -> Option<&Path> {
 /// Returns the directories that etcd is known to pass on its way to `path`, the outermost first.
 fn searched_directories(settings: &MemberSettings, path: &Path) -> Vec<PathBuf> {
     let root = &settings.root;
-    // A container enters a volume at its top, whatever is above it on the host.
+    // In a container, start at the volume. The host's directories above it do not matter.
     let volumes = settings.mounts.iter().filter_map(|it| Some(root.locate(it.host.as_ref()?)));
     let top = if settings.has_host_paths {
         Some(root.locate("/"))
@@ -175,7 +182,7 @@ fn searched_directories(settings: &MemberSettings, path: &Path) -> Vec<PathBuf> 
             .max_by_key(|volume| volume.as_os_str().len())
     };
     let Some(Ok(top)) = top.map(|it| it.canonicalize()) else { return Vec::new() };
-    // The directory of `--root` only stands for the node's `/`.
+    // Leave out the directory of `--root`, because it only stands for the node's `/`.
     let stand_in = root.directory().and_then(|it| it.canonicalize().ok());
     let mut directories = Vec::new();
     add_parents(path, MAX_LINKS, &mut directories);
@@ -197,8 +204,9 @@ fn add_parents(path: &Path, links_left: usize, parents: &mut Vec<PathBuf>) {
     }
 }
 
-/// An access that depends on unknown groups is not denied. `is_logged` says that etcd logged a denial.
-fn is_denied(entry: &Entry, user: u32, settings: &MemberSettings, is_logged: bool) -> bool {
+/// Returns whether the mode or the ACL certainly denies `user` what etcd needs. An access that
+/// depends on unknown groups counts as allowed. `has_logged_denial` says that etcd logged a denial.
+fn is_denied(entry: &Entry, user: u32, settings: &MemberSettings, has_logged_denial: bool) -> bool {
     let Entry { path, need, metadata: file } = entry;
     let denies = |bits: u32| bits & need.bits() != need.bits();
     // With an ACL, the group's bits are the mask, which limits every entry.
@@ -212,8 +220,8 @@ fn is_denied(entry: &Entry, user: u32, settings: &MemberSettings, is_logged: boo
             None => None,
         },
         None => {
-            // Few users are in root's group, so it does not explain away a logged denial.
-            let is_unlikely = is_logged && file.gid() == 0 && !need.is_shared();
+            // After a logged denial, assume that the user is not in root's group, as few are.
+            let is_unlikely = has_logged_denial && file.gid() == 0 && !need.is_shared();
             settings.groups.get(&file.gid()).copied().or(is_unlikely.then_some(false))
         }
     };

@@ -16,7 +16,7 @@ use crate::doctor::cluster::ClusterCheck;
 use crate::doctor::repair::{Fix, Procedure, QuorumView, RepairPlan};
 use crate::doctor::{Diagnosis, DoctorFinding, DoctorSeverity, StartForecast};
 
-/// What came of asking the member.
+/// The result of asking the member.
 pub(crate) struct MemberAnswer {
     pub(crate) reply: MemberReply,
     /// The results of the cluster checks, the most urgent first.
@@ -77,7 +77,7 @@ pub(super) fn check(
         MemberReply::NoAccess(reason) | MemberReply::NoConnection(reason) => {
             if member.is_running() {
                 found.skipped.push(format!("the cluster: {reason}"));
-                // The files of a running member show an alarm without a login.
+                // Fall back on the files, which show an alarm without a login.
                 let stored =
                     ["CORRUPT", "NOSPACE"].into_iter().find(|name| data.alarms.contains(name));
                 if let Some(alarm) = alarm.or(stored) {
@@ -134,9 +134,11 @@ pub(super) fn check(
             RequestOutcome::Answered
         }
         MemberReply::Status { serves, .. } => {
-            // The doctor shares the member's bad network, so its checks blame the peers.
-            let is_explained = *serves || found.has(CauseId::StalledHandshake);
-            if !is_explained
+            // Report the first failed check as the cause, unless the member serves or its
+            // handshakes stall. The doctor shares such a bad network, so its checks would wrongly
+            // blame the peers.
+            let needs_cause = !*serves && !found.has(CauseId::StalledHandshake);
+            if needs_cause
                 && let Some((cause, check)) = problems.next()
                 && !found.has(cause.as_logged())
             {
@@ -175,13 +177,13 @@ fn repair_of(check: &DoctorFinding, cause: CauseId, data: &Diagnosis) -> Option<
 
 /// Reports a running member that does not answer, unless another finding explains that.
 fn report_silence(member: &ExaminedMember<'_>, reason: &str, found: &mut Findings) {
-    let is_explained = found.prevent_start()
+    let is_silence_explained = found.prevent_start()
         || found.is_starting
         || found.has(CauseId::NoAnswer)
         || found.has(CauseId::NoLeader)
         || found.has(CauseId::StalledHandshake)
         || found.has(CauseId::NotJoined);
-    if !member.is_running() || is_explained {
+    if !member.is_running() || is_silence_explained {
         return;
     }
     let mut text = format!("{} runs, but does not answer: {reason}", member.name);
@@ -246,10 +248,11 @@ fn is_transfer(finding: &DoctorFinding, id: u64) -> bool {
     finding.check == Some(ClusterCheck::Reads) && finding.snapshot_receiver == Some(id)
 }
 
+/// Returns whether the server that answered as `id` does not use this member's files.
 fn is_another_process(member: &ExaminedMember<'_>, id: u64) -> bool {
-    let is_read = member.subject.is_some() || member.is_empty;
+    let has_seen_files = member.subject.is_some() || member.is_empty;
     let writer = member.data().and_then(|data| data.wal.writer);
-    (is_read && !member.is_running()) || writer.is_some_and(|writer| writer.node_id != id)
+    (has_seen_files && !member.is_running()) || writer.is_some_and(|writer| writer.node_id != id)
 }
 
 fn trust_again(member: &ExaminedMember<'_>) -> Procedure {
@@ -265,7 +268,7 @@ fn trust_again(member: &ExaminedMember<'_>) -> Procedure {
     Procedure::new(text, [])
 }
 
-/// Silence has several causes, and the state of the process tells them apart.
+/// Returns the steps that show the state of the process, which tells the causes of silence apart.
 fn examine_process(member: &ExaminedMember<'_>) -> Procedure {
     let text = format!(
         "State T means that it is paused, D that it waits for the disk, and pipe_write that \

@@ -53,7 +53,7 @@ pub(super) fn check(
     found: &mut Findings,
 ) {
     let ExaminedMember { name, settings, .. } = member;
-    let skipped = found.skipped.len();
+    let skipped_before = found.skipped.len();
     for (role, listeners, auto) in [
         (Role::Peer, Flag::ListenPeerUrls, Flag::PeerAutoTls),
         (Role::PeerClient, Flag::ListenPeerUrls, Flag::PeerAutoTls),
@@ -87,7 +87,7 @@ pub(super) fn check(
             _ => {}
         }
     }
-    if found.skipped.len() == skipped && !member.tls_files().is_empty() {
+    if found.skipped.len() == skipped_before && !member.tls_files().is_empty() {
         found.ruled_out.extend([CauseId::UnusableCertificate, CauseId::OwnCertificateRejected]);
     }
 }
@@ -112,7 +112,8 @@ impl Check<'_> {
         let authority = self.load(ca, |path| Roots::from_pem(&PemFile::read(path)?));
         let Some((file, chain)) = self.load(cert, CertificateChain::read) else { return };
         self.load(key, |path| PemFile::read(&file)?.with_key(&PemFile::read(path)?));
-        // etcd opens its revocation list for each client that presents a certificate.
+        // Check the revocation list too, because etcd opens it for each client that presents a
+        // certificate.
         if role == Role::Server && member.settings.is_set(ca) {
             let start = member.log.as_ref().and_then(|log| log.member.last_start.as_ref());
             let is_ekd = start.is_some_and(|it| it.settings.contains_key("ekd-version"))
@@ -132,7 +133,8 @@ impl Check<'_> {
         let hosts = self.hosts();
         let mut defects =
             defects(&chain, Requirements { usages: self.usages(), hosts: &hosts, roots }, now);
-        // That CA vouches for the clients, which may trust another one. kubeadm's own CA does both.
+        // The server certificate need not come from --trusted-ca-file. That CA verifies the
+        // clients, and they may trust another one. Only kubeadm's own CA is known to do both.
         let is_kubeadm_ca = member.settings.installer == Some(Installer::Kubeadm)
             && authority.as_ref().is_some_and(|(file, _)| file.ends_with("etcd/ca.crt"));
         if role == Role::Server && !is_kubeadm_ca {
@@ -194,7 +196,7 @@ impl Check<'_> {
                 self.found.is_inconclusive = true;
                 self.found.skipped.push(format!("--{flag}: {error}; run the command with sudo"));
             }
-            // Go accepts more kinds of keys.
+            // This is no fault, because Go accepts more kinds of keys than the doctor reads.
             tls::Error::UnsupportedKey { .. } => {
                 self.found
                     .skipped
@@ -202,7 +204,8 @@ impl Check<'_> {
             }
             _ => {
                 let text = format!("{name} cannot load its --{flag}: {error}");
-                // etcd reads a CA only at its start.
+                // A bad server file breaks new handshakes of a running etcd. A CA is the exception,
+                // because etcd reads it only at its start.
                 self.found.fails_handshakes |=
                     self.role == Role::Server && flag != Flag::TrustedCaFile;
                 let mut repair = format!(
@@ -253,7 +256,8 @@ impl Check<'_> {
             Role::Peer => (Flag::InitialAdvertisePeerUrls, self.member.peer_urls()),
             Role::PeerClient => return Vec::new(),
         };
-        // The data of a member that has moved still has its old URLs.
+        // Drop the stored URLs that no listener serves, because the data of a member that has moved
+        // still has its old ones.
         let listeners = settings.urls(Flag::ListenPeerUrls);
         urls.retain(|url| listeners.is_empty() || listeners.iter().any(|it| may_serve(it, url)));
         if urls.is_empty() {
@@ -273,7 +277,8 @@ impl Check<'_> {
 
     /// Applies the member's own list of allowed peers to itself.
     fn disallowed_name(&self, chain: &CertificateChain) -> Option<Defect> {
-        // Its peers can have other lists, so the member's own list matters only without a quorum.
+        // Check this only if the member has no quorum. Its peers can have other lists, which allow
+        // it.
         if self.role == Role::Server || !self.member.lacks_quorum() {
             return None;
         }

@@ -97,9 +97,9 @@ pub(crate) fn diagnose_node(node: &NodeEvidence<'_>) -> Diagnosis {
     let installed = installed_version(&member, stored);
     let version = node.version.or(installed);
     let mut diagnosis = diagnose_data(&member, version);
-    let names_wal = diagnosis.causes.iter().any(|it| it.cause == Some(CauseId::WrongWalDir));
+    let blames_wal_dir = diagnosis.causes.iter().any(|it| it.cause == Some(CauseId::WrongWalDir));
     if diagnosis.damaged
-        && !names_wal
+        && !blames_wal_dir
         && !member.is_running()
         && let Some(Directories { data, wal: Some(wal) }) = directories
     {
@@ -139,7 +139,8 @@ pub(crate) fn diagnose_node(node: &NodeEvidence<'_>) -> Diagnosis {
     if let Some(cluster) = &cluster {
         identity::check(&member, cluster, &mut found);
     }
-    // The other checks have judged files that the restore has yet to replace.
+    // An interrupted restore replaces all other faults, because they concern files that the restore
+    // has yet to replace.
     if let Some(fault) = member.data_dir.and_then(find_interrupted_restore) {
         found = Findings { faults: vec![fault], skipped: found.skipped, ..Findings::default() };
         diagnosis.start = StartForecast::Starts;
@@ -198,11 +199,11 @@ fn check_process(
             || data.has_fault
             || data.start >= StartForecast::Hangs
     };
-    let is_explained = |found: &Findings| has_cause(found) || member.has_failed();
-    supervisor::check_starter(member, node.starter_errors, is_explained(found), found);
-    runtime::check(member, is_explained(found), found);
+    let is_failure_explained = |found: &Findings| has_cause(found) || member.has_failed();
+    supervisor::check_starter(member, node.starter_errors, is_failure_explained(found), found);
+    runtime::check(member, is_failure_explained(found), found);
     let request = answer::check(member, node.answer, data, found);
-    if !is_explained(found) {
+    if !is_failure_explained(found) {
         supervisor::check_down(member, found);
     }
     if let Some(log) = &member.log {
@@ -281,6 +282,7 @@ fn merge(member: &ExaminedMember<'_>, mut found: Findings, diagnosis: &mut Diagn
     let comes_first = repair.as_ref().is_some_and(|it| is_prerequisite(it, diagnosis));
     diagnosis.has_fault |= !found.faults.is_empty();
     diagnosis.is_inconclusive |= found.is_inconclusive || found.is_restarting || found.is_starting;
+    // Put the node's faults first, unless the data has a worse one or blocks an upgrade.
     let at =
         if worst >= diagnosis.start && !is_blocked(diagnosis) { 0 } else { diagnosis.causes.len() };
     diagnosis.causes.splice(at..at, found.faults);
@@ -322,7 +324,8 @@ fn combine(
 ) -> Option<Procedure> {
     let has_new_settings =
         faults.iter().any(|fault| !fault.is_logged_in(CauseGroup::KeepsSettings));
-    // A start could change damaged files, or remove the other members.
+    // Do not advise a start after these faults. It could change damaged files, or remove the other
+    // members.
     let must_stay_down = faults.iter().any(|it| {
         it.is_logged_in(CauseGroup::Data) || it.cause == Some(CauseId::LeftoverForceFlag)
     });
@@ -332,6 +335,7 @@ fn combine(
             repairs.push(repair);
         }
     }
+    // Move the complete repairs to the end.
     repairs.sort_by_key(|repair| repair.is_complete);
     let mut repair = repairs.into_iter().reduce(Procedure::then)?;
     let target = &member.for_repair();
@@ -344,7 +348,8 @@ fn combine(
         ));
         repair = caution.then(repair);
     }
-    // Advice in sentences declares no effect, but a change to a running member can restart it.
+    // Add the safeguards of a restart. Advice in sentences declares no effect, but a change to a
+    // running member can restart it.
     if !repair.is_complete
         && member.is_running()
         && member.state.presence == MemberPresence::Answers

@@ -35,7 +35,7 @@ impl Directories {
     }
 }
 
-/// The error says why a directory is unknown.
+/// Finds the data directory and the WAL. The error says why one of them is unknown.
 pub(super) fn locate_data(
     node: &NodeEvidence<'_>,
     found: &mut Findings,
@@ -140,12 +140,12 @@ pub(super) fn find_wal(data: &Path, wal: &Path) -> Option<Procedure> {
     Some(Procedure::new(text, []))
 }
 
-/// A directory that cannot be read may have some.
+/// Returns whether `directory` has WAL segments, or cannot be read.
 fn may_have_segments(directory: &Path) -> bool {
     wal::has_segments(directory).unwrap_or(true)
 }
 
-/// Returns `None` if etcd has not created its files.
+/// Reads the data directory. Returns `None` if etcd has not created its files.
 pub(super) fn read_data<'a>(
     node: &NodeEvidence<'a>,
     path: &'a Path,
@@ -153,7 +153,7 @@ pub(super) fn read_data<'a>(
 ) -> Result<Option<ExaminedInput<'a>>, String> {
     let [member, snap] = [layout::MEMBER, layout::SNAP].map(|name| path.join(name));
     let wal = wal_dir.map_or_else(|| member.join(layout::WAL_NAME), Path::to_owned);
-    // The readers of the data would follow a link on this machine.
+    // Under `--root`, reject links. The readers would follow them on this machine.
     if node.settings.root.directory().is_some() {
         let files = [snap.clone(), wal.clone()].into_iter().flat_map(readable_entries);
         if let Some(link) =
@@ -169,12 +169,12 @@ pub(super) fn read_data<'a>(
     if lookup.as_ref().is_err_and(|error| error.kind() == ErrorKind::PermissionDenied) {
         return Err(denied(path));
     }
-    // Only the lock on the database shows whether etcd runs.
+    // Give up without access to the database, because only its lock shows whether etcd runs.
     if is_denied(&database) {
         return Err(denied(&database));
     }
     if lookup.is_ok() && node.data_dir.is_none() && [snap, wal].into_iter().all(is_absent) {
-        // etcd cannot create a directory in the place of a link.
+        // Report a dangling link, because etcd cannot create a directory in its place.
         return match member.ancestors().find(|step| step.is_symlink() && !step.exists()) {
             Some(link) => Err(format!("{} is a link to a missing path", link.display())),
             None => Ok(None),

@@ -18,7 +18,8 @@ use crate::deployment::{Installer, is_of_another_etcd};
 use crate::doctor::repair::{Deployment, Procedure, RepairPlan, finish_join};
 use crate::doctor::{Diagnosis, StartForecast};
 
-/// `data` is the diagnosis of the data directory alone.
+/// Adds `failure` to the finding that it confirms, or reports it as a fault or a warning. `data` is
+/// the diagnosis of the data directory alone.
 pub(super) fn check(
     member: &ExaminedMember<'_>,
     log: &Log<'_>,
@@ -28,11 +29,11 @@ pub(super) fn check(
 ) {
     use CauseId::*;
     let kind = failure.kind;
-    let is_foreign = is_of_another_etcd(member.settings, log.report);
-    let name = if is_foreign { &log.member.name } else { member.name };
+    let is_other_etcds_log = is_of_another_etcd(member.settings, log.report);
+    let name = if is_other_etcds_log { &log.member.name } else { member.name };
     let failed_to_start = failure.phase == ProblemPhase::FailedStart;
     let event = if failed_to_start { "failed to start" } else { "exited" };
-    let mut effect = if !is_foreign && (failed_to_start || kind.is_in(CauseGroup::Data)) {
+    let mut effect = if !is_other_etcds_log && (failed_to_start || kind.is_in(CauseGroup::Data)) {
         StartForecast::Fails
     } else {
         StartForecast::Unknown
@@ -51,9 +52,9 @@ pub(super) fn check(
         data.start = data.start.max(effect);
         return;
     }
-    if is_gone(member, log, failure, data, found) {
+    if is_cause_gone(member, log, failure, data, found) {
         if !member.is_running() {
-            let proof = if is_foreign {
+            let proof = if is_other_etcds_log {
                 "the doctor has not checked that member's files"
             } else {
                 "the cause of that failure is gone"
@@ -62,7 +63,8 @@ pub(super) fn check(
         }
         return;
     }
-    // etcd can have other mounts and limits than the doctor, so a sound file system proves nothing.
+    // If the doctor's own check passes, call the result inconclusive instead of sound. etcd can
+    // have other mounts and limits than the doctor.
     let error = failure.detail.as_deref().unwrap_or_default();
     let looks_sound = found.ruled_out.contains(&kind);
     if kind == DiskFull && looks_sound && !error.contains("quota") {
@@ -152,11 +154,11 @@ fn general_repair(
     found: &mut Findings,
 ) -> Procedure {
     let is_damage = failure.kind.is_in(CauseGroup::Damage);
-    // The data of a Pod cannot be read, so its log is the only evidence.
+    // The data of a Pod cannot be read, so plan the recovery from its log alone.
     if is_damage && member.subject.is_none() && member.settings.workload.is_some() {
         return recover_unread(member, found);
     }
-    // The usual next step for these is to run the doctor.
+    // Replace the usual next step for these errors, which is to run the doctor.
     if (is_damage || matches!(failure.kind, CauseId::UnknownFatal | CauseId::StorageError))
         && member.data().is_some()
     {
@@ -186,7 +188,8 @@ fn allow_writes(member: &ExaminedMember<'_>) -> Procedure {
 
 fn recover_unread(member: &ExaminedMember<'_>, found: &mut Findings) -> Procedure {
     let is_stateful_set = matches!(member.for_repair().site.deployment, Deployment::StatefulSet(_));
-    // The template of a StatefulSet that was scaled down still lists the old members.
+    // The settings name peers, but none has a Pod, so also offer a restore. The template of a
+    // StatefulSet that was scaled down still lists the old members.
     if is_stateful_set && member.has_peers() && member.settings.peers.is_empty() {
         found.last_resort = Some(restore(member, "If this is the only member, salvage it."));
         return Procedure::note("If this is the only member, use the last option.")
@@ -204,8 +207,9 @@ fn recover_unread(member: &ExaminedMember<'_>, found: &mut Findings) -> Procedur
     )
 }
 
-/// A panic gets the time of the record before it, and its process can write the WAL in between. The
-/// last change of the log file is then the only upper limit.
+/// Returns the latest time at which the process can have exited. A panic has only the time of the
+/// record before it, and the process can write the WAL in between. So for a panic, this is the last
+/// change of the log file.
 fn latest_time(failure: &LogProblem) -> Time {
     let logged = failure.span.last;
     let is_undated = failure.detail.as_ref().is_some_and(|detail| detail.starts_with("panic: "));
@@ -218,7 +222,7 @@ fn latest_time(failure: &LogProblem) -> Time {
 }
 
 /// Returns whether the files prove that the cause of a failure no longer exists.
-fn is_gone(
+fn is_cause_gone(
     member: &ExaminedMember<'_>,
     log: &Log<'_>,
     failure: &LogProblem,
@@ -234,22 +238,24 @@ fn is_gone(
         && member.wal_files().iter().any(|file| member.has_changed(file, exit));
     // The doctor's own check for this cause has run, and has found nothing.
     let is_ruled_out = found.ruled_out.contains(&failure.kind);
-    // The running process can be the obstacle.
+    // Never count these as gone, because the running process can itself hold the port or the lock.
     if matches!(failure.kind, CannotListen | LockedData) {
         return false;
     }
-    // A later process has got past its start.
+    // The cause is gone if a later process has got past its start.
     if member.is_running() && has_new_wal {
         return true;
     }
     match failure.kind {
-        // Only a process that runs there shows that etcd's own view of the file system is sound.
+        // Require a running etcd, because its view of the file system can differ from the doctor's.
         DiskFull => member.is_running() && is_ruled_out && !error.contains("quota"),
         StorageError => member.is_running() && is_ruled_out && error.contains("read-only"),
         UnusableCertificate => {
-            is_ruled_out && may_be_repaired(member, failure) && is_checked(member, failure)
+            is_ruled_out
+                && may_be_repaired(member, failure)
+                && can_detect_certificate_error(member, failure)
         }
-        // Only the whole command line shows that a flag is gone.
+        // Without the whole command line, the doctor cannot tell that a flag is gone.
         InvalidSettings if settings.command_line.is_none() || !settings.is_complete => false,
         InvalidSettings => match error.split_once("not defined: -") {
             Some((_, flag)) => !settings.has_argument(flag),
@@ -262,7 +268,7 @@ fn is_gone(
         kind if kind.is_in(CauseGroup::Damage) => {
             member.is_empty || (has_new_wal && !data.is_inconclusive)
         }
-        // etcd makes these checks only when it starts without data.
+        // These are gone once there is data, because etcd makes these checks only without it.
         AlreadyBootstrapped | WrongInitialCluster => member.data().is_some(),
         RemovedMember | LostEntries => has_other_wal(member, log, failure.kind, error),
         _ => false,
@@ -298,14 +304,15 @@ fn may_have_new_access(member: &ExaminedMember<'_>, path: &Path, time: Time) -> 
     })
 }
 
-/// A new entry also changes a directory, but it sets both times.
+/// Returns whether the last change of a directory was to its owner or mode. A new entry sets both
+/// the ctime and the mtime, but such a change sets only the ctime.
 fn has_new_attributes(directory: Metadata) -> bool {
     (directory.ctime(), directory.ctime_nsec()) != (directory.mtime(), directory.mtime_nsec())
 }
 
 /// Returns whether the doctor's check of the certificates would find the logged error. etcd can
 /// reject a file that the doctor accepts, and a sandbox can hide a file from it.
-fn is_checked(member: &ExaminedMember<'_>, failure: &LogProblem) -> bool {
+fn can_detect_certificate_error(member: &ExaminedMember<'_>, failure: &LogProblem) -> bool {
     let error = failure.detail.as_deref().unwrap_or_default();
     if error.contains("no such file") {
         let files = member.tls_files();
@@ -328,7 +335,8 @@ fn has_left_failed_version(member: &ExaminedMember<'_>, log: &Log<'_>) -> bool {
 /// Returns whether the member no longer has the WAL with which the cluster rejected it.
 fn has_other_wal(member: &ExaminedMember<'_>, log: &Log<'_>, cause: CauseId, error: &str) -> bool {
     let Some(writer) = member.data().and_then(|data| data.wal.writer) else {
-        // A start with the old flags writes a new WAL under the removed ID.
+        // Without a member ID, require that no WAL file is left. A start with the old flags writes
+        // a new WAL under the removed ID.
         return cause == CauseId::RemovedMember && member.is_empty && member.wal_files().is_empty();
     };
     let was_added_again = log.member.id.is_some_and(|id| id.0 != writer.node_id);

@@ -35,7 +35,7 @@ enum Verdict {
 pub(super) struct NextStart<'a> {
     pub(super) member: &'a ExaminedMember<'a>,
     pub(super) version: Option<EtcdVersion>,
-    /// Otherwise, the next start can use a newer etcd than `version`.
+    /// `version` is certain. Otherwise, the next start can use a newer etcd.
     pub(super) is_exact: bool,
     /// The release that the member has now. An edit must not stop it.
     pub(super) installed: Option<EtcdVersion>,
@@ -111,7 +111,8 @@ impl NextStart<'_> {
         let successor = setting.successor(settings.source(Flag::FeatureGates));
         let old = match setting.fate(minor)? {
             Fate::Rejected(old) => old,
-            // k3s and RKE2 write their own settings for the etcd that they embed.
+            // Do not warn for k3s and RKE2, which write their own settings for the etcd that they
+            // embed.
             Fate::Ignored(_) if settings.installer.and_then(Installer::supervisor).is_some() => {
                 return None;
             }
@@ -177,7 +178,8 @@ impl NextStart<'_> {
             RejectedSetting::Invalid { source, expected, .. } => {
                 reject(format!("{source} must be {expected}"), format!("correct {source}"))
             }
-            // A running etcd, or one that has served since the last edit, got the flag from elsewhere.
+            // Say nothing if etcd runs, or has served since the last edit. It then got the missing
+            // flag from elsewhere.
             RejectedSetting::Incomplete { .. }
                 if member.is_running() || member.has_served_as_configured() =>
             {
@@ -200,7 +202,7 @@ impl NextStart<'_> {
     }
 
     fn judge_undefined(&self, flag: &str, similar: Option<&str>) -> Option<Verdict> {
-        // A future release may have the flag.
+        // Say nothing for a future release, which may have the flag.
         if self.minor() > Some(RELEASED.newest) {
             return None;
         }
@@ -216,11 +218,11 @@ impl NextStart<'_> {
         let warning = format!("{key} {}", mismatch.explain());
         Some(match releases.contain(self.version) {
             Some(true) => reject(format!("{key} must be {expected}"), format!("correct {key}")),
-            // No upgrade makes this matter again.
+            // Say nothing if only older releases reject the value.
             Some(false) if self.version.is_some_and(|it| releases.end_before(it)) => return None,
             Some(false) => Verdict::Warning(warning),
             None if self.member.has_served_as_configured() => Verdict::Warning(warning),
-            // A running etcd proves nothing, because the file can be newer than its start.
+            // Do not accept a running etcd as proof, because the file can be newer than its start.
             None => Verdict::Inconclusive(format!(
                 "{warning}; pass etcd's exact release with --etcd-version"
             )),

@@ -59,9 +59,9 @@ fn mount_point(path: &Path) -> Option<PathBuf> {
     let path = path.ancestors().find_map(|it| it.canonicalize().ok())?;
     let device = |path: &Path| path.metadata().ok().map(|it| it.dev());
     let flags = |path: &Path| statvfs(path).ok().map(|it| it.f_flag.bits());
-    // A bind mount can have the device of its parent.
-    let is_same = |it: &&Path| device(it) == device(&path) && flags(it) == flags(&path);
-    path.ancestors().take_while(is_same).last().map(Path::to_owned)
+    // Compare the mount flags too, because a bind mount can have the device of its parent.
+    let is_same_mount = |it: &&Path| device(it) == device(&path) && flags(it) == flags(&path);
+    path.ancestors().take_while(is_same_mount).last().map(Path::to_owned)
 }
 
 fn check_file_system(
@@ -72,7 +72,8 @@ fn check_file_system(
 ) {
     let Ok(stats) = statvfs(mount) else { return };
     let subject = format!("the file system of {}'s data ({})", member.name, mount.display());
-    // The doctor and etcd can have different mounts of one file system.
+    // The doctor and etcd can have different mounts of one file system. So it counts as read-only
+    // for etcd only after a logged error, or if all of its mounts are.
     let is_read_only = stats.f_flag.contains(StatVfsMountFlags::RDONLY);
     let is_read_only_for_etcd = is_read_only
         && (member.failed_with(CauseId::StorageError)

@@ -30,7 +30,7 @@ pub(super) fn check(
             check_failed_url(member, url, cause, found);
         }
     }
-    // An answer at the advertised URL shows that a proxy serves it.
+    // Do not warn if the advertised URL answers, because a proxy then serves it.
     let is_served = answer.is_some_and(|it| {
         matches!(it.reply, MemberReply::Status { .. })
             && it.checks.iter().all(|check| check.cause != Some(CauseId::WrongClientUrl))
@@ -47,7 +47,7 @@ pub(super) fn check(
 fn listens_only_on_loopback(member: &ExaminedMember<'_>) -> bool {
     let settings = member.settings;
     let flag = Flag::ListenClientUrls;
-    // The default is localhost.
+    // An unset flag counts as loopback, because its default is localhost.
     let is_known = settings.is_known(flag) || (settings.is_complete && !settings.is_set(flag));
     is_known && settings.urls(flag).iter().all(|url| is_loopback(&Endpoint::of(url).name))
 }
@@ -76,7 +76,7 @@ fn check_failed_url(member: &ExaminedMember<'_>, url: &Url, cause: &Cause, found
 
 /// Returns whether the settings explain a refusal. Otherwise, they can be newer than the process.
 fn lacks_listener(member: &ExaminedMember<'_>, url: &Url) -> bool {
-    // In a container, a loopback URL can mean a port that its host forwards.
+    // Do not judge a loopback URL. In a container, it can mean a port that the host forwards.
     if Endpoint::of(url).is_local() {
         return false;
     }

@@ -14,9 +14,11 @@ use crate::deployment::server_log::{
 use crate::doctor::data::evidence::DataEvidence;
 use crate::doctor::repair::QuorumView;
 
-/// etcd repeats the record of a lasting problem every few seconds.
+/// A problem counts as over after this much silence, because etcd repeats the record of a lasting
+/// one every few seconds.
 const MAX_QUIET_SECONDS: u64 = 30;
-/// A rejected client retries at least this often.
+/// A problem counts as current for this long, because a rejected client retries at least this
+/// often.
 const CURRENT: Duration = Duration::from_secs(300);
 const RECENT: Duration = Duration::from_secs(3600);
 
@@ -81,7 +83,8 @@ impl<'a> Log<'a> {
             let own_id = data.and_then(|data| data.own_id);
             return *has_quorum && own_id.is_none_or(|own| own == *id);
         }
-        // A log that records the start would also record the join.
+        // Infer a join only if the log lacks the start. A log with the start would also record the
+        // join.
         self.member.last_start.is_none() && self.has_stopped_waiting(data)
     }
 
@@ -122,7 +125,8 @@ impl<'a> Log<'a> {
     fn still_counts(&self, problem: &LogProblem) -> bool {
         let kind = problem.kind;
         if problem.phase == ProblemPhase::Exit {
-            // A later start proves that the data was repaired, but not that a crash will not recur.
+            // Keep a recent exit, because a crash can recur. Drop one that the data caused, because
+            // the later start proves its repair.
             return self.is_recent(problem.span.last) && !kind.is_in(CauseGroup::Data);
         }
         if problem.ended.is_some() {
@@ -131,12 +135,13 @@ impl<'a> Log<'a> {
         if matches!(kind, CauseId::RestartLoop | CauseId::Eviction) {
             return self.is_recent(problem.span.last);
         }
-        // The last member of a cluster that is shut down loses its peers.
+        // After a stop, ignore lost peers. The last member of a cluster that is shut down always
+        // loses them.
         if self.stopped().is_some() && kind.is_in(CauseGroup::Peers) && !kind.is_in(CauseGroup::Tls)
         {
             return false;
         }
-        // An alarm lasts without further records.
+        // Keep an alarm whatever its age, because it lasts without further records.
         let is_alarm = matches!(kind, CauseId::QuotaExceeded | CauseId::Divergence);
         problem.since_last_start && (is_alarm || self.is_current(problem.span.last))
     }
@@ -150,12 +155,13 @@ impl<'a> Log<'a> {
         let exits = self
             .unended()
             .filter(|it| it.phase != ProblemPhase::Running && it.kind != CauseId::UnloggedStop);
-        // In a crash loop, the log can end in the middle of the next attempt.
-        let is_undecided = !self.is_running
+        // In a crash loop, the log can end in the middle of the next attempt. Then also consider
+        // the exits before that attempt.
+        let ends_during_attempt = !self.is_running
             && self.ongoing().next().is_none()
             && self.member.last_start.as_ref().is_some_and(|start| start.stopped.is_none());
         exits
-            .filter(|it| it.since_last_start || is_undecided)
+            .filter(|it| it.since_last_start || ends_during_attempt)
             .max_by_key(|it| (it.since_last_start, it.span.last))
     }
 
@@ -214,7 +220,8 @@ impl<'a> Log<'a> {
         if self.never_joined() {
             return self.ongoing().any(|problem| problem.kind.is_in(CauseGroup::Peers));
         }
-        // The last member of a cluster that is shut down loses its leader too.
+        // After a stop, ignore a lost leader. The last member of a cluster that is shut down always
+        // loses it.
         self.stopped().is_none() && self.find(CauseId::NoLeader).is_some()
     }
 }
@@ -228,7 +235,7 @@ pub(super) fn on(time: Time) -> String {
 pub(super) fn cite(problem: &LogProblem) -> String {
     let place = format!("{}:{}", problem.span.file, problem.span.line);
     match &problem.detail {
-        // The error follows a dump of all members.
+        // Quote only the error, and not the dump of all members before it.
         Some(detail) if detail.contains("RemovedMemberIDs") => {
             format!("({place}: {})", detail.rsplit("}: ").next().unwrap_or_default())
         }

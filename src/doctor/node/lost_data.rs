@@ -19,7 +19,7 @@ pub(super) fn check(member: &ExaminedMember<'_>, log: &Log<'_>, found: &mut Find
         return check_only_member(member, log, found);
     };
     let place = found.cite(problem);
-    // The repair of these causes takes the data from the other members.
+    // Leave it to these faults, whose repair takes the data from the other members.
     let has_peers_with_data =
         found.has(CauseId::ClusterIdMismatch) || found.has(CauseId::SplitCluster);
     if has_peers_with_data || !has_data_of_that_start(member, problem) {
@@ -42,22 +42,23 @@ fn describe(member: &ExaminedMember<'_>, time: Time) -> String {
     )
 }
 
-/// The log does not show a later restore, or that the old directory is back.
+/// Returns whether the member still has the data that the logged start created. The log does not
+/// show a later restore, or that the old directory is back.
 fn has_data_of_that_start(member: &ExaminedMember<'_>, problem: &LogProblem) -> bool {
     let Some(data) = member.data() else { return !member.is_empty && problem.since_last_start };
     let created = || {
         let modified = member.data_dir?.join(layout::MEMBER).metadata().ok()?.modified().ok()?;
         Time::from_seconds(modified.duration_since(UNIX_EPOCH).ok()?.as_secs_f64())
     };
-    // The times of a copy say nothing.
+    // Trust the log for a running member, and for a copy, whose file times say nothing.
     let is_same_process = problem.since_last_start && (member.is_running() || member.may_be_copy());
     let was_created_then =
         || created().is_some_and(|time| (problem.span.first..=problem.span.last).contains(&time));
     data.wal.is_full_history && (is_same_process || was_created_then())
 }
 
-/// Covers a start with other settings, such as another `--data-dir`. A member with peers could have
-/// got its data back from them.
+/// Warns about a sole member that lost its data in a start with other settings, such as another
+/// `--data-dir`. A member with peers is exempt, because it can get its data back from them.
 fn check_only_member(member: &ExaminedMember<'_>, log: &Log<'_>, found: &mut Findings) {
     if let Some(time) = log.member.last_start.as_ref().and_then(|start| start.lost_data)
         && member.data().is_some_and(|data| data.wal.is_full_history)

@@ -85,7 +85,7 @@ struct PeerUrlFit {
     /// A listener can accept connections to a stored URL.
     is_served: bool,
     /// The member listens only on loopback, but its peers dial other addresses.
-    is_hidden: bool,
+    is_loopback_only: bool,
     /// No stored URL is advertised, and every listener is bound to a different IP address.
     has_other_address: bool,
 }
@@ -100,7 +100,7 @@ impl PeerUrlFit {
         Self {
             has_moved: !advertised.is_empty() && !advertised.iter().any(|url| url.is_among(stored)),
             is_served: stored.iter().any(is_served),
-            is_hidden: listeners.iter().all(is_loopback) && !stored.iter().any(is_loopback),
+            is_loopback_only: listeners.iter().all(is_loopback) && !stored.iter().any(is_loopback),
             has_other_address: stored.iter().all(is_elsewhere),
         }
     }
@@ -134,7 +134,7 @@ fn check_peer_urls(member: &ExaminedMember<'_>, is_damaged: bool, found: &mut Fi
     if stored.is_empty() || listeners.is_empty() {
         return;
     }
-    let PeerUrlFit { has_moved, is_served, is_hidden, has_other_address } =
+    let PeerUrlFit { has_moved, is_served, is_loopback_only, has_other_address } =
         PeerUrlFit::of(&stored, &listeners, &advertised);
     let peer_urls = advertised.clone();
     let [stored, listeners, advertised] =
@@ -142,7 +142,8 @@ fn check_peer_urls(member: &ExaminedMember<'_>, is_damaged: bool, found: &mut Fi
     let text =
         format!("the cluster dials {name} at the peer URL {stored}, but it listens on {listeners}");
 
-    // k3s and RKE2 check the address themselves, also for a single member.
+    // Report a fault for k3s and RKE2 even without peers, because they check the address
+    // themselves.
     if has_other_address
         && let Some(installer) = settings.installer
         && installer.supervisor().is_some()
@@ -160,7 +161,7 @@ fn check_peer_urls(member: &ExaminedMember<'_>, is_damaged: bool, found: &mut Fi
             Procedure::new(repair, []),
         );
     }
-    // Nobody dials a single member, so the URL matters only once the cluster grows.
+    // Only warn for a single member. Nobody dials it until the cluster grows.
     if !member.has_peers() {
         if has_moved || has_other_address {
             found.warnings.push(format!(
@@ -170,8 +171,9 @@ fn check_peer_urls(member: &ExaminedMember<'_>, is_damaged: bool, found: &mut Fi
         }
         return;
     }
-    // A proxy can forward to a loopback address, so a member that serves is left alone.
-    if is_hidden && (!member.is_running() || member.lacks_quorum()) {
+    // Report loopback listeners only if the member is down or has no quorum, because a proxy can
+    // forward to them.
+    if is_loopback_only && (!member.is_running() || member.lacks_quorum()) {
         let repair = format!(
             "Add that address to --listen-peer-urls in {}, and restart etcd.",
             settings.place()
@@ -182,19 +184,21 @@ fn check_peer_urls(member: &ExaminedMember<'_>, is_damaged: bool, found: &mut Fi
             text,
             Procedure::new(repair, []),
         );
-    } else if has_moved && !is_served && !is_hidden {
+    } else if has_moved && !is_served && !is_loopback_only {
         let note = Procedure::note(format!(
             "If {name} has not moved, correct --listen-peer-urls and --data-dir in {} instead.",
             settings.place()
         ));
-        // The repair of the damage registers the member at its configured URL.
+        // Damaged data needs no update here, because its repair registers the member at its
+        // configured URL.
         let repair = if is_damaged {
             None
         } else {
             let update = Repair::Move { member: &member.for_repair(), id, peer_urls }.plan();
             Some(note.then(member.connection().via_peers(update)))
         };
-        // A member learns of its own update only after it has joined.
+        // Only warn if the member cannot start. The URL may already be updated, and the member
+        // learns of that only after it has joined.
         if found.prevent_start() {
             found.warnings.push(format!(
                 "{name}'s data has its old peer URL, {stored}; unless `ekctl member list` shows \
@@ -204,7 +208,8 @@ fn check_peer_urls(member: &ExaminedMember<'_>, is_damaged: bool, found: &mut Fi
             found.fault(CauseId::WrongPeerUrl, StartForecast::Unknown, text, repair);
         }
     } else if has_other_address || (member.lacks_quorum() && (has_moved || !is_served)) {
-        // Address translation can explain the last two, so they matter only during an outage.
+        // Warn about a moved or unserved URL only during an outage, because address translation can
+        // explain both.
         found.warnings.push(if has_moved {
             format!("{text} and advertises {advertised}")
         } else {
@@ -235,10 +240,12 @@ pub(super) fn check_empty(member: &ExaminedMember<'_>, found: &mut Findings) {
         }
         _ => (log.member.last_start.is_some() || log.member.id.is_some()) && !log.never_joined(),
     });
-    let has_tried = member.subject.is_some() && member.log.is_none() && found.faults.is_empty();
-    // An interrupted replacement leaves this, also on a first member that lists no peers.
+    let was_started_before =
+        member.subject.is_some() && member.log.is_none() && found.faults.is_empty();
+    // An interrupted replacement leaves `member.old` behind. Look for it even if the settings list
+    // no peers, as on a cluster's first member.
     let was_renamed = found.faults.is_empty() && has_old_files(member);
-    if !member.is_running() && (has_served || has_tried || was_renamed) {
+    if !member.is_running() && (has_served || was_started_before || was_renamed) {
         let reason = if has_served {
             "its log shows that it had some"
         } else if was_renamed {
@@ -317,7 +324,8 @@ fn report_lost_file(member: &ExaminedMember<'_>, text: String, found: &mut Findi
 pub(super) fn recover_lost_data(member: &ExaminedMember<'_>, found: &mut Findings) -> Procedure {
     let find = "If the data is on a volume that is not mounted, or in another directory, correct \
         that and skip the rest.";
-    // The settings of a cluster's first member often list no other.
+    // Without peers in the settings, offer both a replacement and a restore. The settings of a
+    // cluster's first member often list no other.
     let otherwise = if member.has_peers() {
         "Restore a backup only if no member has data left. Otherwise, replace this one."
     } else {
@@ -358,7 +366,8 @@ pub(super) fn replace(member: &ExaminedMember<'_>, kind: CauseId) -> Procedure {
     let may_be_ahead =
         !member.is_empty && matches!(kind, ClusterIdMismatch | Divergence | RemovedMember);
     let first = if may_be_ahead { compare_first(&target) } else { RepairPlan::empty() };
-    // The ID in these files need not be the one that the cluster knows.
+    // Select the member by its name, because the cluster may know it by another ID than these files
+    // have.
     let selector = (kind != RemovedMember).then(|| target.identity.name.clone());
     member.connection().via_peers(first.then(rejoin(member.subject, target, selector)))
 }

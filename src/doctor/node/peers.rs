@@ -72,7 +72,8 @@ fn peer_hosts(member: &ExaminedMember<'_>) -> Vec<String> {
     urls.map(|url| Endpoint::parse(url, false).name).collect()
 }
 
-/// etcd logs an IPv6 address in brackets.
+/// Returns whether the problem has `host` among its addresses. etcd logs an IPv6 address in
+/// brackets.
 fn is_from(problem: &LogProblem, host: &str) -> bool {
     problem.addresses.iter().any(|address| address.trim_matches(['[', ']']) == host)
 }
@@ -80,7 +81,8 @@ fn is_from(problem: &LogProblem, host: &str) -> bool {
 /// Returns whether a peer connects, but its handshake never finishes. A peer that is down or frozen
 /// makes no connection.
 fn is_stalled_peer(member: &ExaminedMember<'_>, problem: &LogProblem) -> bool {
-    // The log has only addresses, so a host name can stand for any that keeps trying.
+    // The log has only addresses. For a peer with a host name, accept any address that keeps
+    // trying.
     let may_be_sender = |host: &String| {
         is_from(problem, host) || (host.parse::<IpAddr>().is_err() && problem.span.count > 2)
     };
@@ -89,7 +91,8 @@ fn is_stalled_peer(member: &ExaminedMember<'_>, problem: &LogProblem) -> bool {
         && peer_hosts(member).iter().any(may_be_sender)
 }
 
-/// Small packets can still pass, so the member may keep its leader, and log no lost quorum.
+/// Returns whether the member has lost the quorum, or its links to all peers. Small packets can
+/// still pass, so the member may keep its leader, and log no lost quorum.
 fn is_cut_off(member: &ExaminedMember<'_>, log: &Log<'_>) -> bool {
     if let Some(view) = member.state.cluster.view {
         return !view.has_quorum;
@@ -124,7 +127,7 @@ fn broken_links<'a>(log: &Log<'a>) -> BTreeMap<&'a str, &'a LogProblem> {
 
 /// Tells a peer's failed handshake from that of a client or a port scanner.
 fn is_with_peer(member: &ExaminedMember<'_>, log: &Log<'_>, problem: &LogProblem) -> bool {
-    /// A peer dials ten times a second.
+    /// Fewer failures are not from a peer, which dials ten times a second.
     const MIN_ATTEMPTS: u64 = 10;
     if problem.peer.is_some() {
         return true;
@@ -132,7 +135,8 @@ fn is_with_peer(member: &ExaminedMember<'_>, log: &Log<'_>, problem: &LogProblem
     if problem.span.count < MIN_ATTEMPTS || problem.on_client_port {
         return false;
     }
-    // The client port makes no handshake until the member has joined.
+    // Before the member has joined, every handshake is a peer's, because the client port makes none
+    // yet.
     log.never_joined() || peer_hosts(member).iter().any(|host| is_from(problem, host))
 }
 
@@ -173,7 +177,8 @@ fn other_cluster(
     found.fault(problem.kind, effect, text, join_other_cluster(member));
 }
 
-/// A cluster's first member derives the same cluster ID again if it starts without its data.
+/// Reports a split in which both clusters have the same ID. A cluster's first member derives that
+/// ID again if it starts without its data.
 fn same_cluster_id(member: &ExaminedMember<'_>, span: &LogSpan, found: &mut Findings) {
     let text = format!(
         "{} forms its own cluster, and another cluster with the same ID still dials it ({}:{})",
@@ -235,7 +240,8 @@ fn failed_tls(member: &ExaminedMember<'_>, problem: &LogProblem, found: &mut Fin
     found.fault(problem.kind, StartForecast::Hangs, format!("{text} {}", cite(problem)), repair);
 }
 
-/// A timeout alone does not show whether the other members have a quorum.
+/// Reports a member whose only error is a timeout while joining. That does not show whether the
+/// others have a quorum, so the repair asks them.
 fn not_joined(member: &ExaminedMember<'_>, problem: &LogProblem, found: &mut Findings) {
     let start = member.log.as_ref().and_then(|log| log.member.last_start.as_ref());
     let seen = match start.map_or(0, |start| start.transfers) {
@@ -260,7 +266,8 @@ fn not_joined(member: &ExaminedMember<'_>, problem: &LogProblem, found: &mut Fin
     found.fault(CauseId::NotJoined, StartForecast::Unknown, text, repair);
 }
 
-/// A member's log does not show that its peers cannot connect to it.
+/// Asks the user to check the way from the peers to this member, because its own log does not show
+/// that they cannot connect.
 fn open_peer_port(member: &ExaminedMember<'_>) -> RepairPlan {
     let urls = member.peer_urls();
     if urls.is_empty() {

@@ -22,7 +22,8 @@ pub(super) fn check(member: &ExaminedMember<'_>, found: &mut Findings) {
     found.warnings.extend(Kubeadm::of(member.settings).and_then(|it| it.parked_api_server()));
 }
 
-/// etcd answers between the restarts that such a probe causes, and logs each one as a normal stop.
+/// Reports a probe of a URL on which etcd does not listen. Nothing else shows this fault: etcd
+/// answers between the restarts, and logs each one as a normal stop.
 fn check_probes(member: &ExaminedMember<'_>, found: &mut Findings) {
     let settings = member.settings;
     let flags = [Flag::ListenMetricsUrls, Flag::ListenClientUrls, Flag::ListenClientHttpUrls];
@@ -51,7 +52,7 @@ fn check_probes(member: &ExaminedMember<'_>, found: &mut Findings) {
 
 fn check_mounts(member: &ExaminedMember<'_>, found: &mut Findings) {
     let settings = member.settings;
-    // Kubernetes adds the mount of the service account by itself.
+    // Do not count the mount of the service account, which Kubernetes adds by itself.
     let has_volumes =
         settings.mounts.iter().any(|it| !it.container.starts_with("/var/run/secrets"));
     let is_outside = |path: &&str| {
@@ -69,7 +70,8 @@ fn check_mounts(member: &ExaminedMember<'_>, found: &mut Findings) {
             "In {}, make --{flag} and a volume's mountPath agree, and check its hostPath.",
             settings.all_places()
         );
-        // Docker keeps a container's files at a restart, and a Pod without volumes is disposable.
+        // Only warn here. Docker keeps a container's files at a restart, and a Pod without volumes
+        // is disposable.
         if !has_volumes || matches!(settings.workload, Some(Workload::Container(_))) {
             if flag.name().ends_with("-dir") {
                 found.warnings.push(format!(
@@ -88,7 +90,7 @@ fn check_mounts(member: &ExaminedMember<'_>, found: &mut Findings) {
                 Procedure::new(repair, []),
             );
         } else if settings.installer == Some(Installer::Kubeadm) {
-            // Another installer's image could contain the file.
+            // Report a file only for kubeadm, because another installer's image could contain it.
             found.fault(
                 CauseId::UnusableCertificate,
                 StartForecast::Fails,

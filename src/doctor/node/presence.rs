@@ -7,19 +7,22 @@ use crate::base::release::Version;
 use crate::deployment::server_config::Flag;
 use crate::doctor::repair::{ClusterFacts, MemberPresence, MemberState};
 
-/// etcd warns about a long snapshot transfer every 30 seconds.
+/// A snapshot transfer counts as running for this long after a warning, which etcd repeats every 30
+/// seconds.
 const MAX_WARNING_AGE: Duration = Duration::from_secs(60);
 
-/// `seen` is what the files and `/proc` show.
+/// Adds the reply, the log and the container runtime to `seen`, which is what the files and `/proc`
+/// show.
 pub(in crate::doctor) fn refine(seen: MemberState, node: &NodeEvidence<'_>) -> MemberState {
-    let runs = seen.runs() || runtime::is_up(node.settings, node.now);
+    let has_process = seen.runs() || runtime::is_up(node.settings, node.now);
     let reply = node.answer.map(|answer| &answer.reply);
     let presence = match reply {
-        Some(MemberReply::Status { id, .. }) if !runs && ![0, *id].contains(&seen.id) => {
+        // Another etcd answers at this member's address. The ID is 0 if the files show none.
+        Some(MemberReply::Status { id, .. }) if !has_process && seen.id != 0 && seen.id != *id => {
             MemberPresence::Displaced
         }
         Some(MemberReply::Status { .. }) => MemberPresence::Answers,
-        _ => judge_without_status(&seen, node, runs),
+        _ => judge_without_status(&seen, node, has_process),
     };
     let version = match (reply, node.log.map(|log| &log.members[..])) {
         (Some(MemberReply::Status { version, .. }), _) if presence == MemberPresence::Answers => {
@@ -42,9 +45,15 @@ pub(in crate::doctor) fn refine(seen: MemberState, node: &NodeEvidence<'_>) -> M
     MemberState { presence, cluster, version: version.and_then(Version::parse), ..seen }
 }
 
-/// `runs` says whether the files, `/proc` or the container runtime show a process.
-fn judge_without_status(seen: &MemberState, node: &NodeEvidence<'_>, runs: bool) -> MemberPresence {
-    // Even a process that does not answer now may have the only copy.
+/// Judges a member that has not reported its status. `has_process` says whether the files, `/proc`
+/// or the container runtime show a process.
+fn judge_without_status(
+    seen: &MemberState,
+    node: &NodeEvidence<'_>,
+    has_process: bool,
+) -> MemberPresence {
+    // A process that holds a deleted database open may have the only copy of the keys. Report it as
+    // running even if it does not answer, so that a plan tries to save it.
     if seen.runs() && seen.has_lost_file {
         return MemberPresence::Runs;
     }
@@ -53,22 +62,25 @@ fn judge_without_status(seen: &MemberState, node: &NodeEvidence<'_>, runs: bool)
         reply,
         Some(MemberReply::None(_) | MemberReply::Rejected(_) | MemberReply::FailedHandshake(_))
     ) {
-        return if runs { MemberPresence::Silent } else { MemberPresence::Down };
+        return if has_process { MemberPresence::Silent } else { MemberPresence::Down };
     }
-    if runs {
+    if has_process {
         return if may_be_in_crash_loop(node) {
             MemberPresence::Unknown
         } else {
             MemberPresence::Runs
         };
     }
+    // If a container runtime manages etcd and shows no process, etcd is down.
     if node.settings.state.is_some() { MemberPresence::Down } else { seen.presence }
 }
 
-/// Each attempt of a crash loop runs and locks the database until it fails, but serves no client.
+/// Returns whether the container's process may be one attempt of a crash loop. Such an attempt
+/// locks the database until it fails, but serves no client.
 fn may_be_in_crash_loop(node: &NodeEvidence<'_>) -> bool {
     let Some(state) = &node.settings.state else { return false };
-    // A healthy container can also have restarted, so that alone is not enough.
+    // Count a recent restart only if etcd is also unreachable, because a healthy container can have
+    // restarted too.
     let is_unreachable =
         matches!(node.answer.map(|it| &it.reply), Some(MemberReply::NoConnection(_)));
     state.is_restarting || (is_unreachable && runtime::has_just_restarted(state, node.now))

@@ -43,7 +43,8 @@ pub(super) fn find(
 /// Reports a lock that another program holds, such as a backup tool.
 pub(super) fn check_lock(member: &ExaminedMember<'_>, found: &mut Findings) {
     let Some(process) = &member.lock_holder else { return };
-    // A server opens its WAL only after it has loaded the database, which can take long.
+    // Recognize a server by its name too. It opens its WAL only after it has loaded the database,
+    // which can take long.
     let name = process.name.as_str();
     let is_tool = ["etcdctl", "etcdutl", "etcd-dump"].iter().any(|tool| name.starts_with(tool));
     let is_server = name == "ekd" || name.starts_with("k3s") || (name.contains("etcd") && !is_tool);
@@ -95,9 +96,11 @@ fn check_threads(process: &Process, found: &mut Findings) {
     found.warnings.push(text);
 }
 
-/// etcd dials its peers with Go's HTTP client, which obeys the proxy variables.
+/// Warns if etcd dials its peers through a proxy. It uses Go's HTTP client, which obeys the proxy
+/// variables.
 fn check_proxy(member: &ExaminedMember<'_>, process: &Process, found: &mut Findings) {
-    // The directory of a cluster that has not formed counts as empty, but it lists the members.
+    // Do not use `member.data()`. The directory of a cluster that has not formed counts as empty
+    // there, but it lists the members.
     let data = member.subject.map(|subject| &subject.evidence);
     let Some(data) = data.filter(|data| data.members.len() > 1) else { return };
     let variables = match process.variables() {
@@ -147,7 +150,8 @@ fn proxy_variable<'a>(
     None
 }
 
-/// etcd reads a CA only at its start. A new certificate or key matters only if something fails.
+/// Warns about the TLS files that have changed since etcd started. A CA always gets a warning,
+/// because etcd reads it only at its start. A certificate or key gets one only if something fails.
 fn check_tls_files(
     member: &ExaminedMember<'_>,
     process: &Process,
@@ -162,7 +166,7 @@ fn check_tls_files(
     for file in BTreeSet::from_iter(changed) {
         let text = format!("{} has changed since {process} started{}", file.display(), on(started));
         if authorities.iter().flatten().any(|ca| *ca == file) {
-            // Only an answer would show that etcd accepts the certificates of the new CA.
+            // Without an answer, it is unknown whether etcd accepts the certificates of the new CA.
             found.is_inconclusive |= request == RequestOutcome::NoAccess;
             found.warnings.push(format!("{text}; etcd reads a CA only at its start"));
         } else if is_failing {

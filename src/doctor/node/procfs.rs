@@ -13,7 +13,7 @@ use crate::deployment::server_log::Time;
 
 const POLL_INTERVAL: Duration = Duration::from_millis(10);
 
-/// The command line is left out, because it can hold a password.
+/// A process on this machine. Its command line is left out, because it can hold a password.
 #[derive(Debug, Clone, Serialize)]
 pub(crate) struct Process {
     pub(super) pid: u32,
@@ -37,9 +37,11 @@ impl Process {
         locks.retain(|lock| lock.pid != std::process::id() && lock.has_inode(file.ino()));
         locks.iter().find_map(|lock| {
             let process = Self::holding(lock)?;
-            // btrfs and overlayfs report another device to `stat` than they list for a lock.
-            let is_same = lock.has_device(file.dev() as rustix::fs::Dev) || process.has_open(&file);
-            is_same.then_some(process)
+            // Fall back on the open files, because btrfs and overlayfs report another device to
+            // `stat` than they list for a lock.
+            let locks_this_file =
+                lock.has_device(file.dev() as rustix::fs::Dev) || process.has_open(&file);
+            locks_this_file.then_some(process)
         })
     }
 

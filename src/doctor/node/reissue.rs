@@ -37,7 +37,7 @@ pub(in crate::doctor) fn plan(
         }
         _ => "Reissue",
     };
-    // The JSON gateway presents the server certificate as a client.
+    // Ask for clientAuth too, because the JSON gateway presents the server certificate as a client.
     RepairPlan::manual(format!(
         "{check} {} from the cluster's CA{names}, with the same subject, and the usages serverAuth \
          and clientAuth. A running etcd loads it without a restart.",
@@ -86,7 +86,8 @@ fn plan_for_kubeadm(
         format!(" --cert-dir {}", quote_path(pki))
     };
     let Defect::Expiry(expiry) = defect else {
-        // A renewal would copy the names and usages of the old certificate.
+        // Create a new certificate, because a renewal would copy the names and usages of the old
+        // one.
         let old = [file.to_owned(), file.with_extension("key")].map(|path| set_aside(&path));
         let text = format!(
             "Create a new {role} certificate. Add --config if you have a kubeadm configuration."
@@ -98,7 +99,8 @@ fn plan_for_kubeadm(
                 [format!("kubeadm init phase certs etcd-{role}{cert_dir}")],
             ));
     };
-    // kubeadm issues its certificates together, so they usually expire together.
+    // Check the API server's certificate too. kubeadm issues them together, so they usually expire
+    // together.
     let client = CertificateChain::read(&pki.join("apiserver-etcd-client.crt"));
     if client.is_ok_and(|chain| chain.leaf.not_after < expiry.now) {
         let restart = match Kubeadm::of(settings) {
@@ -118,7 +120,8 @@ fn plan_for_kubeadm(
     RepairPlan::shell(text, [format!("kubeadm certs renew etcd-{role}{cert_dir}")])
 }
 
-/// With an external CA, kubeadm has no key to sign with.
+/// Returns whether `file` is kubeadm's own, and kubeadm has the key of its CA. With an external CA,
+/// it has none.
 pub(super) fn kubeadm_can_sign(settings: &MemberSettings, role: &str, file: &Path) -> bool {
     settings.installer == Some(Installer::Kubeadm)
         && file.ends_with(format!("etcd/{role}.crt"))

@@ -12,13 +12,15 @@ use crate::deployment::server_log::Time;
 use crate::doctor::StartForecast;
 use crate::doctor::repair::Procedure;
 
-/// The kubelet also regards a crash loop as over when the container has run for this long.
+/// A crash loop counts as over when the container has run for this long, as it does for the
+/// kubelet.
 const STABLE_UPTIME: Duration = Duration::from_secs(10 * 60);
 
 /// A runtime reports the end by signal N as this code plus N.
 const SIGNAL_BASE: i64 = 128;
 
-/// A container in a crash loop also runs for a moment.
+/// A container counts as up only after this time, because one in a crash loop also runs for a
+/// moment.
 const MIN_UPTIME: Duration = Duration::from_secs(5);
 
 /// Returns whether the runtime shows that etcd got past its start.
@@ -37,11 +39,13 @@ pub(super) fn is_paused(settings: &MemberSettings) -> bool {
     settings.state.as_ref().is_some_and(|state| state.status == "paused")
 }
 
-/// `is_explained` says whether the data or the log shows why etcd fails.
-pub(super) fn check(member: &ExaminedMember<'_>, is_explained: bool, found: &mut Findings) {
+/// Reports why the container does not run, or why it has restarted. `is_failure_explained` says whether the
+/// data or the log shows why etcd fails.
+pub(super) fn check(member: &ExaminedMember<'_>, is_failure_explained: bool, found: &mut Findings) {
     let Some(state) = &member.settings.state else { return };
     let subject = member.settings.workload.as_ref().map_or("the Pod".into(), ToString::to_string);
-    // In these two states, etcd does not get to run, so its earlier exits do not matter.
+    // If the container cannot start or is paused, ignore its earlier exits, because etcd does not
+    // get to run.
     if let Some(obstacle) = &state.obstacle {
         let text = format!("{subject} cannot start: {obstacle}");
         let repair = "Correct what that message names. This failure does not concern etcd's data.";
@@ -70,13 +74,13 @@ pub(super) fn check(member: &ExaminedMember<'_>, is_explained: bool, found: &mut
     let history = format!("{subject} {}", state.history());
     if let Some(Kill { cause, reason, repair }) = last_kill(state, now) {
         let text = format!("{history}; {reason}");
-        // A kill is only a symptom if another fault is known, and it is over if etcd runs steadily.
-        if is_unstable && !is_explained {
+        // Only warn about a kill if another fault explains it, or if etcd now runs steadily.
+        if is_unstable && !is_failure_explained {
             found.fault(cause, StartForecast::Unknown, text, Procedure::new(repair, []));
         } else {
             found.warnings.push(text);
         }
-    } else if has_failed(state) && !is_explained {
+    } else if has_failed(state) && !is_failure_explained {
         let text = format!("{history}; the doctor found no error of etcd that explains this");
         let repair =
             "Read the end of the container's log. A start script may fail before it runs etcd.";
@@ -102,7 +106,7 @@ fn last_kill(state: &WorkloadState, now: Timestamp) -> Option<Kill> {
                 of the database and any heavy reads.",
         });
     }
-    // An old event can concern an earlier exit.
+    // Ignore an old event, which can concern an earlier exit.
     let (probe, _) = state.fatal_probe.filter(|(_, time)| is_recent(*time, now))?;
     Some(Kill {
         cause: CauseId::FailedProbe,
@@ -111,7 +115,8 @@ fn last_kill(state: &WorkloadState, now: Timestamp) -> Option<Kill> {
     })
 }
 
-/// An end by a signal does not count, because that is how an operator stops a container.
+/// Returns whether the container is restarting, or has exited with an error. An end by a signal
+/// does not count, because that is how an operator stops a container.
 fn has_failed(state: &WorkloadState) -> bool {
     let has_error_code = state.last_exit.is_some_and(|exit| (1..SIGNAL_BASE).contains(&exit.code));
     state.is_restarting || (!state.is_running && has_error_code)

@@ -7,9 +7,9 @@ use crate::deployment::server_log::{LeaderChange, SlowMethod};
 use crate::doctor::elections::many_elections;
 
 const MAX_PREFIXES: usize = 3;
-/// Healthy members log an occasional slow sync.
+/// Fewer slow syncs get no warning by themselves, because healthy members log an occasional one.
 const MANY_SLOW_SYNCS: u64 = 3;
-/// A single pause of a healthy member delays fewer requests.
+/// Fewer slow requests get no warning, because a single pause of a healthy member can cause them.
 const MANY_SLOW_REQUESTS: u64 = 20;
 
 /// Returns the totals of each method that was slow in the last hour.

@@ -30,11 +30,12 @@ pub(super) fn log_of(member: &ExaminedMember<'_>) -> String {
     }
 }
 
-/// `is_explained` says whether the files or etcd's own records show why it is down.
+/// Reports the last error of the program that starts etcd. `is_failure_explained` says whether the files or
+/// etcd's own records show why it is down.
 pub(super) fn check_starter(
     member: &ExaminedMember<'_>,
     errors: &[StarterError],
-    is_explained: bool,
+    is_failure_explained: bool,
     found: &mut Findings,
 ) {
     /// systemd waits this long for a stop, and then reports any exit code as a failure.
@@ -43,7 +44,7 @@ pub(super) fn check_starter(
     let stopped = member.log.as_ref().and_then(Log::stopped);
     let follows_stop =
         stopped.is_some_and(|it| error.span.last.since(it).as_secs() <= STOP_SECONDS);
-    if error.is_status && (is_explained || follows_stop || member.is_running()) {
+    if error.is_status && (is_failure_explained || follows_stop || member.is_running()) {
         return;
     }
     let StarterError { span, text, .. } = error;
@@ -54,7 +55,7 @@ pub(super) fn check_starter(
         span.file,
         span.line
     );
-    if is_explained || member.is_running() {
+    if is_failure_explained || member.is_running() {
         return found.warnings.push(text);
     }
     let repair =
@@ -64,7 +65,8 @@ pub(super) fn check_starter(
 
 /// Judges a member whose files and log show no fault.
 pub(super) fn check_down(member: &ExaminedMember<'_>, found: &mut Findings) {
-    // A container runtime knows better how the process ended.
+    // Skip a member that runs or whose data is unknown. `runtime::check` judges a container,
+    // because the runtime knows how its process ended.
     if member.is_running()
         || member.settings.state.is_some()
         || (member.data().is_none() && !member.is_empty)
@@ -73,10 +75,12 @@ pub(super) fn check_down(member: &ExaminedMember<'_>, found: &mut Findings) {
     }
     let name = member.name;
     let next = log_of(member);
-    // Nothing locks a copy, even while etcd runs.
+    // A missing lock shows that etcd is down only on the original files, because nothing locks a
+    // copy.
     let is_down = member.is_in_place() && !member.may_be_copy();
     let evidence = if is_down && member.settings.installer == Some(Installer::Kubeadm) {
-        // Whoever stops a static Pod on purpose moves its manifest away.
+        // This is a fault, because a user who stops a static Pod on purpose moves its manifest
+        // away.
         "its manifest is in place, so the kubelet should run it".to_owned()
     } else if let Some(time) = member.log.as_ref().and_then(Log::stopped) {
         return found.warnings.push(format!(

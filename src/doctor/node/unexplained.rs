@@ -57,7 +57,7 @@ pub(super) fn check(
 /// etcd uses the common name of a client certificate as the user name. It logs an error if that
 /// user does not exist.
 fn may_be_own_request(member: &ExaminedMember<'_>, problem: &LogProblem) -> bool {
-    // The doctor never writes.
+    // Consider only a denied read, because the doctor never writes.
     let is_read = problem.kind == CauseId::UnknownUser && !problem.has_denied_write;
     if !is_read || !member.settings.is_on(Flag::ClientCertAuth) {
         return false;
@@ -86,10 +86,11 @@ fn describe(name: &str, problem: &LogProblem) -> String {
     format!("{name}'s log shows that {what}: {when}{} {}", on(problem.span.last), cite(problem))
 }
 
-/// A series of restarts is over only when a process has run for much longer than the earlier ones.
+/// Returns whether a series of restarts may continue. It is over once the current process has run
+/// for three times their average interval, and for at least a minute.
 fn may_be_looping(member: &ExaminedMember<'_>, log: &Log<'_>, problem: &LogProblem) -> bool {
     let span = &problem.span;
-    // A container runtime counts only its own restarts.
+    // If the container runtime has counted no restart, the user made them all.
     let is_manual = member.settings.state.as_ref().is_some_and(|state| state.restarts == 0);
     (problem.kind == CauseId::RestartLoop || problem.phase == ProblemPhase::Exit)
         && span.count >= MIN_RESTARTS_IN_LOOP
@@ -99,7 +100,8 @@ fn may_be_looping(member: &ExaminedMember<'_>, log: &Log<'_>, problem: &LogProbl
             <= (3 * span.last.since(span.first).as_secs() / (span.count - 1)).max(60)
 }
 
-/// Every start logs warnings about its settings. They matter only if nothing else explains a failure.
+/// Quotes the warnings that the doctor does not recognize. Every start logs some about its
+/// settings, so those appear only if nothing else explains a failure.
 fn unknown_warnings(name: &str, log: &Log<'_>, is_unexplained: bool) -> Vec<String> {
     let start = log.member.last_start.as_ref();
     let since =

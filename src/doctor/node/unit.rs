@@ -55,9 +55,15 @@ fn exists(UnitNeed { name, kind, .. }: &UnitNeed, root: &NodeRoot) -> Option<boo
     match kind {
         Requirement::Path => root.locate(name).try_exists().ok(),
         Requirement::Program => {
-            // An absolute name replaces the directory.
+            // Search every directory. `join` ignores the directory if the name is absolute.
             let found = SEARCH_PATH.map(|it| is_program(&root.locate(Path::new(it).join(name))));
-            if found.contains(&Some(true)) { Some(true) } else { found.into_iter().min()? }
+            if found.contains(&Some(true)) {
+                Some(true)
+            } else if found.contains(&None) {
+                None
+            } else {
+                Some(false)
+            }
         }
         Requirement::User => has_account("passwd", name, root),
         Requirement::Group => has_account("group", name, root),
@@ -72,7 +78,8 @@ fn is_program(path: &Path) -> Option<bool> {
     Some(file.is_file() && file.permissions().mode() & 0o111 != 0)
 }
 
-/// An account that `/etc` lacks can come from a directory service, which `getent` asks.
+/// Returns whether a user or group exists. On the node itself, this asks `getent`, because an
+/// account can come from a directory service.
 fn has_account(database: &str, name: &str, root: &NodeRoot) -> Option<bool> {
     const NOT_FOUND: i32 = 2;
     if root.directory().is_some() {

@@ -16,7 +16,8 @@ enum Chance {
     Good,
 }
 
-/// A plan that `stops_cluster` is also meant for a cluster without a quorum.
+/// Returns whether a backup of `member` can succeed. A plan that `stops_cluster` is also meant for
+/// a cluster without a quorum, so it assumes none unless the member reports one.
 fn chance(member: &RepairMember, stops_cluster: bool) -> Chance {
     let state = &member.state;
     let cluster = state.cluster;
@@ -30,7 +31,7 @@ fn chance(member: &RepairMember, stops_cluster: bool) -> Chance {
     ) {
         return Chance::None;
     }
-    // A learner rejects logins.
+    // If the cluster needs a login, a learner cannot be saved, because it rejects logins.
     if cluster.needs_login && member.identity.is_learner {
         return Chance::None;
     }
@@ -64,7 +65,8 @@ pub(super) fn save(member: &RepairMember, stops_cluster: bool) -> RepairPlan {
     .then(copy_open_file(member))
 }
 
-/// `condition` continues the sentence "If the member still".
+/// Tells the user to save the member if that is possible. `condition` continues the sentence "If
+/// the member still".
 fn save_by_hand(member: &RepairMember, condition: &str, otherwise: &str) -> RepairPlan {
     let text = format!(
         "If {} still {condition}, save its data with `ekctl {}` and its client URL in \
@@ -86,8 +88,8 @@ pub(super) fn save_history(member: &RepairMember) -> RepairPlan {
     RepairPlan::ekctl(text, [member.backup()]).via(&[member.state.id])
 }
 
-/// An export and a login need a quorum. Without one, nothing changes the database, so a copy is
-/// consistent.
+/// Offers `cp` of the deleted database, for a backup that needs a quorum for an export or a login.
+/// Without a quorum, nothing changes the database, so the copy is consistent.
 fn copy_open_file(member: &RepairMember) -> RepairPlan {
     let state = &member.state;
     let needs_quorum = state.needs_export() || state.cluster.needs_login;

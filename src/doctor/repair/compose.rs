@@ -49,7 +49,8 @@ impl Compose {
         ] {
             command.extend(values(name).map(|value| format!(" {flag} {}", quote(value))));
         }
-        // Compose rejects a file in which a service depends on one whose profile is off.
+        // Turn on the service's profile. Compose rejects a file in which a service depends on one
+        // whose profile is off.
         command.extend(files.iter().rev().find_map(|text| {
             let file = ComposeFile::parse(text)?;
             let profile = file.profile_of(service)?;
@@ -89,7 +90,8 @@ impl Compose {
         if self.directory.is_empty() {
             return plan;
         }
-        // Only the container shows the settings of the image together with those of the service.
+        // Check the new container before its start, because only the container shows the settings
+        // of the image together with those of the service.
         let inspect = container
             .command("inspect -f '{{.Config.Entrypoint}} {{.Config.Cmd}} {{.Config.Env}}'");
         let checks = self.directory.iter().map(|setting| {
@@ -118,7 +120,8 @@ fn mount(mount: &Mount, inspect: &Inspect) -> Option<(&'static str, String)> {
     }
     match mount.kind {
         MountKind::Bind => {
-            // Compose keeps a trailing slash, which Docker has only in the request.
+            // Prefer the path as it was requested. Compose keeps a trailing slash, which Docker has
+            // only there.
             let source = mount.source.as_deref()?;
             let request = &inspect.host_config;
             let binds = request.binds.iter().filter_map(|it| it.split(':').next());

@@ -106,7 +106,8 @@ impl Container {
         RepairPlan::shell(format!("Restart {name}."), [self.command("restart")])
     }
 
-    /// A container keeps the settings that it was created with.
+    /// Creates the container again, because a restart would keep the settings that it was created
+    /// with.
     pub(super) fn recreate(&self) -> RepairPlan {
         let text = format!(
             "Create the container {} again, with the new settings and the same volumes.",
@@ -127,7 +128,8 @@ impl Container {
         )
     }
 
-    /// A volume can end with the container's process. [`Site::obstacle`] covers that.
+    /// Returns whether `data` is on a volume. That volume can still end with the container's
+    /// process, which [`Site::obstacle`] checks.
     pub(super) fn has_volume(&self, data: &Path) -> bool {
         ContainerVolume::holding(&self.volumes, data).is_some()
     }
@@ -137,7 +139,8 @@ impl Container {
         self.command("run --rm --pull never --user 0 --volumes-from") + " etcdkit ekutl"
     }
 
-    /// Returns a command that renames `path` on a volume. etcd's image has no `mv`.
+    /// Returns a command that renames `path` on a volume. It uses busybox, because etcd's image has
+    /// no `mv`.
     pub(super) fn set_aside(&self, path: &Path) -> Option<String> {
         if !self.has_volume(path) || self.is_temporary {
             return None;
@@ -176,7 +179,8 @@ impl Container {
         unused(&std::path::absolute(&self.name).unwrap_or(self.name.clone().into()), ".data")
     }
 
-    /// `cp` into a container merges directories, so the repaired data cannot go back that way.
+    /// Stops the container, and copies its data to the host. The copy later becomes a volume,
+    /// because `cp` back into a container would merge the directories.
     pub(super) fn stop_and_copy(&self, name: &str, data: &Path) -> RepairPlan {
         let from = quote(&format!("{}:{}", self.name, data.display()));
         let copy = format!("{} cp {from} {}", self.program, quote_path(&self.copy_path()));

@@ -7,7 +7,8 @@ use crate::base::text::shell::quote;
 
 #[derive(Debug, Clone, Default)]
 pub(crate) enum Deployment {
-    /// Any other supervisor gets sentences, because its stop or start could erase the data.
+    /// Any other supervisor. The plan has sentences instead of commands, because its stop or start
+    /// could erase the data.
     #[default]
     Unknown,
     /// A unit that runs etcd itself.

@@ -5,7 +5,8 @@ use std::path::Path;
 const MEGABYTE: u64 = 1_000_000;
 /// The placeholder for the directory of a backup that needs another disk.
 pub(super) const OTHER_DISK: &str = "OTHER_DISK";
-/// A salvage and its restore each write a copy. No repair writes more.
+/// The most copies of the database that a repair writes: one for a salvage, and one for its
+/// restore.
 pub(super) const MAX_COPIES: u64 = 2;
 
 /// The place for a backup if the current directory is on the member's volume.
@@ -65,10 +66,10 @@ pub(super) fn placeholder_note(file: &Path) -> Option<String> {
 }
 
 impl FreeBytes {
-    /// `data` is the data directory, if it is on this machine.
+    /// Measures the free space. `data` is the data directory, if it is on this machine.
     pub(crate) fn measure(data: Option<&Path>) -> Self {
         let free = |path: &Path| {
-            // Some virtual file systems report no blocks at all.
+            // Treat a file system that reports no blocks as unknown. Some virtual ones do that.
             let stats = rustix::fs::statvfs(path).ok().filter(|it| it.f_blocks > 0)?;
             Some(stats.f_bavail.saturating_mul(stats.f_frsize))
         };

@@ -1,7 +1,10 @@
-//! Turns a plan into lines for a shell. No doctor can print a plan in another way.
+//! Renders a repair plan as shell commands. Every doctor prints its plans through this module.
 
 use super::{Fix, Procedure, RepairCommand, RepairPlan, Step, StepKind, disk, host, safeguards};
 use crate::base::excerpt::Url;
+
+/// The recipients of a command that names none, so that the doctor chooses them.
+const ANY_MEMBERS: &[u64] = &[];
 
 /// How an `ekctl` command reaches its members.
 #[derive(Debug, Clone, Default)]
@@ -30,13 +33,15 @@ impl CommandRoute {
 }
 
 impl RepairPlan {
-    /// Adds the safeguards, the hosts, and the flags that `route` gives for a command and its members.
-    pub(crate) fn finish(self, route: &dyn Fn(&Fix, &[u64]) -> CommandRoute) -> Procedure {
+    /// Adds the safeguards, the hosts and the connection flags. `route_for` returns the flags for a
+    /// command and the IDs of the members that must receive it.
+    pub(crate) fn finish(self, route_for: &dyn Fn(&Fix, &[u64]) -> CommandRoute) -> Procedure {
         let plan = host::announce_changes(safeguards::apply(self));
-        // The checks and the backup must reach the same etcd as the change.
-        let needs_certainty = !plan.only_reports();
+        // If the plan saves or changes anything, print no URL that may lead to another etcd. Its
+        // checks and its backup must reach the same etcd as its change.
+        let saves_or_changes = !plan.only_reports();
         let mut result = Procedure { is_complete: plan.is_complete, ..Procedure::empty() };
-        let mut noted = Vec::new();
+        let mut printed_notes = Vec::new();
         for part in plan.steps() {
             let mut lines = Vec::new();
             let mut connection = String::new();
@@ -48,16 +53,18 @@ impl RepairPlan {
                         continue;
                     }
                 };
-                let mut found = route(fix, via);
-                if needs_certainty && found.is_ambiguous {
-                    let is_usual = found.target == route(fix, &[]).target;
-                    found.use_placeholder(if is_usual { "CLIENT_URLS" } else { "MEMBER_URL" });
+                let mut route = route_for(fix, via);
+                if saves_or_changes && route.is_ambiguous {
+                    let is_default_target = route.target == route_for(fix, ANY_MEMBERS).target;
+                    let placeholder = if is_default_target { "CLIENT_URLS" } else { "MEMBER_URL" };
+                    route.use_placeholder(placeholder);
                 }
-                found.notes.extend(fix.saved_file().and_then(disk::placeholder_note));
-                found.notes.retain(|note| !noted.contains(note));
-                result = result.then(Procedure::note(found.notes.join(" ")));
-                noted.extend(found.notes);
-                connection = format!(" {}{}", found.target, found.credentials);
+                route.notes.extend(fix.saved_file().and_then(disk::placeholder_note));
+                // Print each note only once, before the first command that needs it.
+                route.notes.retain(|note| !printed_notes.contains(note));
+                result = result.then(Procedure::note(route.notes.join(" ")));
+                printed_notes.extend(route.notes);
+                connection = format!(" {}{}", route.target, route.credentials);
                 lines.push(format!("ekctl {fix}{connection}"));
             }
             let kind = match part.fix() {

@@ -119,7 +119,8 @@ impl Fix {
     }
 }
 
-/// The kubelet can wait five minutes before it restarts a Pod.
+/// The flags of a wait. The timeout exceeds the five minutes that the kubelet can take to restart a
+/// Pod.
 const WAIT: &str = "--wait-for-ready --command-timeout=6m";
 
 impl fmt::Display for Fix {
@@ -140,14 +141,16 @@ impl fmt::Display for Fix {
                 write!(f, "member update {id:x} --peer-urls {urls} --if-safe")
             }
             Self::Identify { id } => write!(f, "endpoint status --member={id:x}"),
-            // A member that the previous step restarted may not have all its peer connections yet.
+            // Wait, because a member that the previous step restarted may still lack peer
+            // connections.
             Self::CanStop { member } => write!(f, "status --can-stop {} --wait=20s", word(member)),
             Self::ListMembers => f.write_str("member list"),
             Self::ShowStatus => f.write_str("endpoint status -w table"),
             Self::ShowUsage => f.write_str("top"),
-            // The data that a plan compares is often damaged, and its readable keys still count.
+            // Use --force, because the data is often damaged, and its readable keys still count.
             Self::Compare { data } => write!(f, "diff {} --force", quote_path(data)),
-            // The search for a current member has its own, short timeout.
+            // Read serializably, because the search for a current member has its own, short
+            // timeout.
             Self::AwaitAnswer => write!(f, "member list --consistency s {WAIT}"),
             Self::AwaitHealth { whole_cluster: false } => write!(f, "endpoint health {WAIT}"),
             Self::AwaitHealth { whole_cluster: true } => {
@@ -162,7 +165,7 @@ impl fmt::Display for Fix {
                 write!(f, "doctor --min-revision {revision} --compare-hashes")
             }
             Self::DisarmAlarms => f.write_str("alarm disarm"),
-            // A plan saves one member's own data, which is often doubtful.
+            // Use --force, because a plan must save the member's own data even if it is doubtful.
             Self::Backup { file } => write!(f, "snapshot save {} --force", quote_path(file)),
             Self::Export { file } => write!(f, "export --out {}", quote_path(file)),
             Self::FindMissing { data } => write!(f, "diff {} --removed --force", quote_path(data)),

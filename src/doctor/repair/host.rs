@@ -15,7 +15,9 @@ pub(super) enum Host {
 }
 
 impl Host {
-    /// A container or a Pod is reached from the doctor's machine, and a sentence names its member.
+    /// Returns the node on which the member's commands must run. A container or a Pod needs none,
+    /// because the doctor's machine reaches it. Nor does a step without commands, which names its
+    /// member.
     fn of(member: &RepairMember) -> Option<Self> {
         use Deployment::{Kubeadm, Rancher, Systemd};
         if !matches!(member.site.deployment, Systemd { .. } | Kubeadm(_) | Rancher(_)) {
@@ -27,7 +29,7 @@ impl Host {
         })
     }
 
-    /// Returns the same value for both names of the doctor's machine.
+    /// Maps the local node to [`Host::Doctor`], so that both names of that machine compare equal.
     fn machine(self) -> Self {
         if matches!(self, Self::Node { is_local: true, .. }) { Self::Doctor } else { self }
     }

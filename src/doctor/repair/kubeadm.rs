@@ -7,7 +7,7 @@ use crate::base::disk::parent_of;
 use crate::base::text::shell::{quote, quote_path};
 use crate::deployment::{Installer, MemberSettings};
 
-/// The kubelet reads the manifests at least every 20 seconds.
+/// Waits until the kubelet has read the manifests again, which it does at least every 20 seconds.
 const AWAIT_KUBELET: &str = "sleep 20";
 
 #[derive(Debug, Clone)]
@@ -36,7 +36,8 @@ impl Kubeadm {
         is_parked.then_some(Self { manifests, is_parked })
     }
 
-    /// Also stops the API server. It would keep its cache, and delay the kubelet by minutes.
+    /// Stops etcd and the API server. A running API server would keep its cache, and delay the
+    /// kubelet by minutes.
     pub(super) fn stop(&self, name: &str) -> RepairPlan {
         RepairPlan::note(format!(
             "The next commands stop {name} and the API server. Run them as root."
@@ -69,7 +70,8 @@ impl Kubeadm {
         ))
     }
 
-    /// The manifest of the first node lists only that node, so etcd would found an empty cluster.
+    /// Edits the manifest so that etcd joins the existing cluster. The manifest of the first node
+    /// lists only that node, so etcd would otherwise found an empty cluster.
     pub(super) fn configure_join(&self, cluster: Option<String>) -> RepairPlan {
         let manifest = self.parked("etcd");
         let is_plain = |list: &&String| {
@@ -117,7 +119,8 @@ impl Kubeadm {
         moves.fold(RepairPlan::empty(), RepairPlan::then)
     }
 
-    /// The node of an external etcd has only etcd's manifest.
+    /// Returns the manifests of those `pods` that this node has, such as only etcd's on the node of
+    /// an external etcd. If the node is another machine, this assumes that it has all.
     fn present<'p>(&self, pods: &[&'p str]) -> impl Iterator<Item = Manifest<'p>> {
         let is_remote = !self.is_parked && !self.active("etcd").exists();
         let all = pods.iter().map(|pod| Manifest {

@@ -97,7 +97,8 @@ impl MemberIdentity {
         if self.is_known() {
             return RepairPlan::empty();
         }
-        // A member has no name until it has joined, which a mistyped URL prevents.
+        // Prefer the configured URL, because a mistyped one can be why the member has never joined
+        // and has no name.
         RepairPlan::note(
             "Fill in the capitalized words from the member's configuration. If the printed peer URL \
              differs from the configured one, use the configured one.",
@@ -166,7 +167,7 @@ impl Site {
         }
     }
 
-    /// The Pods of a StatefulSet stop only together.
+    /// Returns false for a StatefulSet, whose Pods stop only together.
     pub(super) fn can_stop_alone(&self) -> bool {
         !matches!(self.deployment, Deployment::StatefulSet(_))
     }

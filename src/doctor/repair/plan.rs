@@ -71,7 +71,8 @@ fn relocate(member: &RepairMember, id: u64, peer_urls: Vec<Url>) -> RepairPlan {
         .then(moved.declare(StepEffect::Move))
         .then(RepairPlan::ekctl(text, [Fix::UpdatePeerUrls { id, peer_urls }]))
         .then(member.site.resume(name).on(member))
-        // The cluster lists its old client URL until it has joined.
+        // Send the check to the member itself, because the cluster lists its old client URL until
+        // it has joined.
         .then(check().via(&[id]))
 }
 
@@ -83,9 +84,10 @@ pub(crate) fn check() -> RepairPlan {
     check_after("Wait until etcd is healthy.", false)
 }
 
-/// Also waits for the members that the commands do not connect to, after `added` have joined.
+/// Like [`check`], but waits for every member, also those that the commands do not connect to.
+/// `added` has the members that have just joined.
 pub(super) fn check_all(added: &[RepairMember]) -> RepairPlan {
-    // A learner fails every health check.
+    // With a learner, do not check the whole cluster, because a learner fails every health check.
     if let Some(learner) = added.iter().map(|it| &it.identity).find(|it| it.is_learner) {
         let wait = format!("Wait until `ekctl member list` shows {} as started.", learner.name);
         return RepairPlan::manual(wait).then(check());

@@ -40,7 +40,8 @@ impl Rancher {
         if self.program == "rke2" { "rke2-server" } else { "k3s" }
     }
 
-    /// RKE2's etcd is a static Pod, which can outlive the service.
+    /// Stops the service. For RKE2, this also ends etcd's static Pod, which can outlive the
+    /// service.
     pub(super) fn stop(&self) -> RepairPlan {
         let text = format!("As root, stop {}.", self.program);
         let stop = RepairPlan::shell(text, [systemctl("stop", self.service())]);
@@ -54,7 +55,8 @@ impl Rancher {
     }
 
     pub(super) fn remove(&self, name: &str) -> RepairPlan {
-        // RKE2 adds neither its kubectl nor its kubeconfig to the environment.
+        // Give the paths for RKE2, which adds neither its kubectl nor its kubeconfig to the
+        // environment.
         let kubectl = match self.program {
             "rke2" => format!(
                 "{} --kubeconfig /etc/rancher/rke2/rke2.yaml",
@@ -64,7 +66,7 @@ impl Rancher {
         };
         let node = quote(node_name(name).trim_start_matches('-'));
         let text = format!("Delete the node. {} then removes its member.", self.program);
-        // An interrupted repair may have deleted it.
+        // Accept a missing node, because an interrupted repair may have deleted it.
         RepairPlan::shell(text, [format!("{kubectl} delete node {node} --ignore-not-found")])
             .on_host(&Host::Peer)
     }
@@ -131,7 +133,8 @@ impl Rancher {
         format!(" --data-dir={}", quote_path(&self.root))
     }
 
-    /// A reset renames etcd's data directory before it reads the snapshot, so the file is outside.
+    /// Returns a path for the snapshot outside etcd's data directory, because a reset renames that
+    /// directory before it reads the snapshot.
     pub(super) fn snapshot_file(&self) -> PathBuf {
         unused(&self.root.join("server/db/salvaged"), ".db")
     }
@@ -153,7 +156,8 @@ impl Rancher {
     }
 }
 
-/// A member's name is that of its node, a dash and eight hexadecimal digits.
+/// Returns the name of a member's node. A member's name is that of its node, a dash and eight
+/// hexadecimal digits.
 fn node_name(member: &str) -> &str {
     let is_suffix = |end: &str| end.len() == 8 && end.bytes().all(|it| it.is_ascii_hexdigit());
     member.rsplit_once('-').filter(|(_, end)| is_suffix(end)).map_or(member, |(node, _)| node)

@@ -65,7 +65,8 @@ impl Replace {
         steps.fold(note, RepairPlan::then).then(last_check)
     }
 
-    /// The cluster version is the oldest version of all members, and no older member can join.
+    /// Says which version a new member needs. The cluster version is the oldest version of all
+    /// members, and no older member can join.
     fn version_rule(&self) -> String {
         if self.add.is_empty() {
             return String::new();
@@ -91,7 +92,8 @@ impl Replace {
         format!(" A new member needs at least etcd 3.{oldest}.{upgrade}")
     }
 
-    /// After one removal, the number of voters is even, and `ekctl doctor` points that out.
+    /// Says how to continue an interrupted plan that removes several members. One removal needs no
+    /// such advice: it leaves an even number of voters, which `ekctl doctor` points out.
     fn interruption_rule(&self) -> &'static str {
         if self.is_listed && self.remove.len() > 1 {
             " The doctor does not see removed members, so after an interruption, continue with the \
@@ -110,8 +112,9 @@ fn has_spare_voter(member: &RepairMember) -> bool {
     other_voters > 2
 }
 
-/// etcd creates a new WAL beside `--wal-dir`, and renames it. A member that cannot do so fails only
-/// after its removal, so this step comes first.
+/// Asks the user to check that etcd can create a separate WAL directory. etcd creates it beside
+/// `--wal-dir`, and renames it. This step comes first, because the member would otherwise fail only
+/// after its removal.
 fn prepare_wal_dir(RepairMember { identity, site, .. }: &RepairMember) -> RepairPlan {
     let is_on_host = matches!(site.deployment, Deployment::Systemd { .. } | Deployment::Unknown);
     let parent = match &site.files {
@@ -140,15 +143,18 @@ fn owner_can_replace(wal: &Path, parent: &Path) -> bool {
     wal.dev() == parent.dev() && wal.uid() == parent.uid() && parent.mode() & 0o300 == 0o300
 }
 
+/// Removes one member. `is_listed` says that the cluster has just listed it.
 fn remove(member: &RepairMember, selector: &str, is_listed: bool) -> RepairPlan {
     let name = &member.identity.name;
-    // `--if-safe` would always refuse a member that still runs, or whose stop it cannot see.
+    // Leave out `--if-safe` where it would always refuse: if the member still runs, or if the
+    // command cannot see its stop.
     let keeps_running = !member.site.can_stop_alone() && member.state.is_up();
     let if_safe = !keeps_running && !member.state.cluster.hides_metrics;
     let declaration = member.declare(StepEffect::Remove(selector.to_owned()));
     let resume = if is_listed { RepairPlan::empty() } else { resume_after_removal(selector) };
     if let Deployment::Rancher(rancher) = &member.site.deployment {
-        // Only the check of a member that may run can fail to find it.
+        // Leave out the note for a member that is down. It then gets no quorum check, which is the
+        // only command here that could fail to find it.
         let resume = if member.state.may_be_up() { resume } else { RepairPlan::empty() };
         return resume.then(declaration).then(rancher.remove(name));
     }
@@ -162,7 +168,8 @@ fn remove(member: &RepairMember, selector: &str, is_listed: bool) -> RepairPlan 
         .then(RepairPlan::ekctl(format!("Remove {name} from the cluster."), [removal]))
 }
 
-/// Removing an unstarted successor is harmless, and the addition then prints its settings again.
+/// Says what to do if an earlier run has already removed the member. It is harmless to remove an
+/// unstarted successor, and the next addition prints its settings again.
 fn resume_after_removal(selector: &str) -> RepairPlan {
     RepairPlan::note(format!(
         "If a command finds no member {selector}, it may be removed already, so look for its peer \
@@ -172,7 +179,8 @@ fn resume_after_removal(selector: &str) -> RepairPlan {
     ))
 }
 
-/// The new member has the name of the old one. Only the renamed data tells them apart.
+/// Returns a check that fails if this plan has run before, so that it cannot remove the new member.
+/// That member has the old name, so the check looks for the renamed data.
 fn refuse_second_run(site: &Site) -> RepairPlan {
     let FileAccess::Local { data, .. } = &site.files else { return RepairPlan::empty() };
     let old = unused(&data.join(layout::MEMBER), layout::OLD_SUFFIX);
@@ -188,17 +196,18 @@ pub(super) fn join_all(
 ) -> impl Iterator<Item = RepairPlan> {
     // etcd allows one learner by default, so a member that stays a learner goes last.
     members.sort_by_key(|member| member.identity.is_learner);
-    let is_listed = !cluster.is_empty();
+    let knows_other_members = !cluster.is_empty();
     members.into_iter().map(move |member| {
         cluster.push(member.identity.clone());
         let entries: Vec<_> = cluster.iter().map(MemberIdentity::cluster_entries).collect();
-        let is_known = is_listed && cluster.iter().all(MemberIdentity::is_exact);
-        let steps = join(&member, is_known.then(|| entries.join(",")));
+        let knows_all_entries = knows_other_members && cluster.iter().all(MemberIdentity::is_exact);
+        let steps = join(&member, knows_all_entries.then(|| entries.join(",")));
         member.declare(StepEffect::Join).then(steps.on(&member))
     })
 }
 
-/// `cluster` is the new value of `--initial-cluster`, if it is known.
+/// Adds the member as a learner, starts it without data, and promotes it. `cluster` is the new
+/// value of `--initial-cluster`, if it is known.
 fn join(RepairMember { identity, site, .. }: &RepairMember, cluster: Option<String>) -> RepairPlan {
     let name = &identity.name;
     let add = Fix::AddLearner { name: name.clone(), peer_urls: identity.peer_urls.clone() };
@@ -226,8 +235,8 @@ fn join(RepairMember { identity, site, .. }: &RepairMember, cluster: Option<Stri
         .then(expect_existing(site))
         .then(deployment.restart(name, true)),
     };
-    // The data stays in place until the addition has proved that there is a quorum.
-    add.then(empty(name, site)).then(start).then(promote)
+    // Set the data aside only after the addition, which proves that there is a quorum.
+    add.then(set_data_aside(name, site)).then(start).then(promote)
 }
 
 /// Starts and promotes a member that was added, but has failed to start.
@@ -243,7 +252,8 @@ pub(crate) fn finish_join(member: &RepairMember) -> Option<RepairPlan> {
     Some(member.restart(&identity.name, true).then(promote).then(check()))
 }
 
-/// With its old settings, a member without data could found a new, empty cluster.
+/// Returns a check that the cluster state is `existing`. With its old settings, a member without
+/// data could found a new, empty cluster.
 fn expect_existing(site: &Site) -> RepairPlan {
     let files: Vec<_> = site.config_files.iter().map(|it| quote_path(it)).collect();
     let check = if !files.is_empty() {
@@ -259,7 +269,7 @@ fn expect_existing(site: &Site) -> RepairPlan {
     RepairPlan::shell("Check that its cluster state is now `existing`.", [check])
 }
 
-fn empty(name: &str, site: &Site) -> RepairPlan {
+fn set_data_aside(name: &str, site: &Site) -> RepairPlan {
     if matches!(site.storage, DataPersistence::Volatile(_)) {
         return RepairPlan::empty();
     }
@@ -286,7 +296,8 @@ fn empty(name: &str, site: &Site) -> RepairPlan {
         text += " If this directory is a copy, do that on the member's node.";
     }
     let paths = [data.join(layout::MEMBER)].into_iter().chain(wal.clone());
-    // A failed start can create these directories after the doctor has run.
+    // Also cover a directory that is missing now, because a failed start can create it after the
+    // doctor has run.
     let commands = paths.map(|path| {
         if path.exists() {
             set_aside(&path)

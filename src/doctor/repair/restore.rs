@@ -101,7 +101,7 @@ impl ClusterRestore<'_> {
             .then(site.start(name).on(&self.member))
             .then(self.import());
         let revision = match site.deployment {
-            // The doctor of the volume decides whether the revision rises.
+            // Expect no revision here. The doctor that runs on the volume decides whether it rises.
             Deployment::StatefulSet(_) => 0,
             _ => self.revision.max(1).saturating_add_unsigned(self.bump),
         };
@@ -114,7 +114,8 @@ impl ClusterRestore<'_> {
             ))),
             None => {
                 let last_check = check_all(&self.others);
-                // The others must not give up their data for a member that started empty.
+                // Verify the restored member first, so that the others do not give up their data
+                // for one that started empty.
                 let joins = join_all(self.others, vec![identity.clone()]);
                 let verify = RepairPlan::ekctl(
                     "Check that it has the restored data.",
@@ -131,7 +132,7 @@ impl ClusterRestore<'_> {
         plan.expecting(revision)
     }
 
-    /// Old members that keep running would form a second cluster.
+    /// Stops the other members, which would otherwise form a second cluster.
     fn stop_others(&self) -> RepairPlan {
         if self.token.is_some() && self.others.is_empty() {
             return RepairPlan::manual(
@@ -153,14 +154,15 @@ impl ClusterRestore<'_> {
 
     /// Returns the rescued snapshot, if no WAL and no other member can add anything to it.
     fn only_copy(&self) -> Option<PathBuf> {
-        let is_alone = self.salvage.as_ref().is_some_and(|it| it.bases.is_empty());
-        if !is_alone || !self.lacks_wal || self.member.state.needs_export() {
+        let has_no_other_base = self.salvage.as_ref().is_some_and(|it| it.bases.is_empty());
+        if !has_no_other_base || !self.lacks_wal || self.member.state.needs_export() {
             return None;
         }
         self.rescued()
     }
 
-    /// An export cannot be a base of the salvage, so its keys return after the start.
+    /// Puts the keys of a rescued export back. This follows the start, because an export cannot be
+    /// a base of the salvage.
     fn import(&self) -> RepairPlan {
         if !self.member.state.needs_export() {
             return RepairPlan::empty();
@@ -215,7 +217,8 @@ impl ClusterRestore<'_> {
         } else {
             (RepairPlan::empty(), "ekutl".to_owned(), container.copy_path())
         };
-        // The names in that directory are unknown, and the file of an earlier repair must not be used.
+        // Make the name unique to this repair. The doctor cannot list that directory, and the file
+        // of an earlier repair must not be used.
         let out = data.join(format!("salvaged-{}.db", container.repair_tag()));
         let (salvage, snapshot) = self.snapshot(&out, &ekutl, Some(&data));
         let wal = self.lacks_wal.then(|| data.join(layout::WAL));
@@ -271,7 +274,8 @@ impl ClusterRestore<'_> {
             if file.starts_with(OTHER_DISK) {
                 return (RepairPlan::empty(), file);
             }
-            // The program that restores it can have another working directory.
+            // Use an absolute path, because the program that restores it can have another working
+            // directory.
             return (RepairPlan::empty(), std::path::absolute(&file).unwrap_or(file));
         }
         let mut command = format!("{ekutl} salvage {}", quote_path(input.unwrap_or(salvage.input)));
@@ -295,7 +299,8 @@ impl ClusterRestore<'_> {
         (RepairPlan::note(note).then(RepairPlan::shell(text, [command])), out.to_owned())
     }
 
-    /// The kubelet stops etcd some time after its manifest is gone.
+    /// Returns the flag that waits for etcd to exit. Only kubeadm needs it, because the kubelet
+    /// stops etcd some time after its manifest is gone.
     fn wait_flag(&self) -> &'static str {
         if matches!(self.member.site.deployment, Deployment::Kubeadm(_)) {
             " --timeout=5m"
@@ -306,7 +311,8 @@ impl ClusterRestore<'_> {
 
     fn command<'s>(&'s self, program: &'s str, snapshot: &'s Path) -> RestoreCommand<'s> {
         let RepairMember { identity, site, .. } = &self.member;
-        // A lone file that names no member gets etcd's default one.
+        // Leave out the identity for a lone file that names no member, so that it gets etcd's
+        // default one.
         let has_identity = identity.is_known()
             || self.token.is_some()
             || !matches!(site.files, FileAccess::Elsewhere);

@@ -58,7 +58,7 @@ impl RestoreCommand<'_> {
     pub(crate) fn replace(&self, data: &Path, wal: Option<&Path>, lacks_wal: bool) -> Procedure {
         let directories = MemberDirectories { data_dir: data, wal_dir: wal, is_configured: false };
         let found = check_replaceable(directories);
-        let command = self.passing(data, found.as_ref().map_or(wal, Option::as_deref));
+        let command = self.with_sufficient_bump(data, found.as_ref().map_or(wal, Option::as_deref));
         let inside = data.join(layout::WAL);
         let steps = match found {
             Ok(_) => command.in_place(data, wal.or(lacks_wal.then_some(&inside))),
@@ -101,8 +101,9 @@ impl RestoreCommand<'_> {
         )
     }
 
-    /// Raises the bump until it covers the old data.
-    fn passing(&self, data: &Path, wal: Option<&Path>) -> Self {
+    /// Returns this command with a bump that is large enough to exceed the revision of the old
+    /// data.
+    fn with_sufficient_bump(&self, data: &Path, wal: Option<&Path>) -> Self {
         let opening = Opening::default();
         let restored = self.content.revision;
         let new = restored.saturating_add(self.bump);
@@ -124,7 +125,8 @@ impl RestoreCommand<'_> {
             .then(Procedure::new("Give the new files to etcd's user.", []))
     }
 
-    /// A rename would replace a link instead of the files behind it, and fails for a mount point.
+    /// Restores into a new directory, and leaves the swap to the user. A rename would replace a
+    /// link instead of the files behind it, and fails for a mount point.
     fn beside(&self, data: &Path, wal: Option<&Path>, obstacle: &Path) -> Procedure {
         let new_data = unused(&data.join(layout::MEMBER), ".restored");
         let old_wal = wal.map_or_else(|| data.join(layout::WAL), Path::to_owned);

@@ -156,7 +156,8 @@ fn announce_outage(plan: &RepairPlan) -> RepairPlan {
     })
 }
 
-/// The old files stay, so the new ones need room of their own.
+/// Asks for free space if the disk is known to be short of it. The old files stay, so the new ones
+/// need room of their own.
 fn make_room(plan: &RepairPlan) -> RepairPlan {
     let shortages = effects(plan).filter_map(|(effect, member)| {
         let copies = match effect {
@@ -226,7 +227,8 @@ impl<'p> Guards<'p> {
             }
             StepEffect::Remove(selector) => {
                 let check = match next {
-                    // The member may have returned, and this removal would not refuse.
+                    // Check even a member that was down. It may have returned, and this removal
+                    // would not refuse.
                     Some(Fix::Remove { if_safe: false, .. }) => can_stop(member, selector),
                     _ => check_quorum(member, selector),
                 };
@@ -253,13 +255,15 @@ impl<'p> Guards<'p> {
     }
 }
 
-/// For a member that was not seen to run, the removal is the live check. It fails if the member has
-/// returned or has been replaced, so the plan then stops nothing.
+/// Returns whether the plan removes the member before it stops it. For a member that was not seen
+/// to run, the removal is the live check. It fails if the member has returned or has been replaced,
+/// so the plan then stops nothing.
 fn is_removed_first(member: &RepairMember, removal: Option<&Fix>) -> bool {
     matches!(removal, Some(Fix::Remove { if_safe: true, .. })) && !member.state.is_up()
 }
 
-/// A voter can fail, or a learner can be promoted, between the diagnosis and the stop.
+/// Checks the quorum again just before the stop, because a voter can fail, or a learner can be
+/// promoted, after the diagnosis.
 fn check_quorum(member: &RepairMember, selector: &str) -> RepairPlan {
     if member.state.may_be_up() { can_stop(member, selector) } else { RepairPlan::empty() }
 }
@@ -269,7 +273,8 @@ fn can_stop(member: &RepairMember, selector: &str) -> RepairPlan {
     RepairPlan::ekctl(text, [Fix::CanStop { member: selector.to_owned() }])
 }
 
-/// Another etcd can have taken the address of a member that was down.
+/// Checks who answers at the address of a member that was down, because another etcd can have taken
+/// it.
 fn identify(member: &RepairMember) -> RepairPlan {
     let id = member.state.id;
     if id == 0 || member.state.runs() {

@@ -8,16 +8,18 @@ use crate::deployment::MemberSettings;
 use crate::deployment::server_config::Flag;
 use crate::format::data_dir::layout;
 
-/// `data` and `wal` are the examined directories, if a command can change them.
+/// Returns where and how the member runs. `data` and `wal` are the examined directories, if a
+/// command can change them.
 pub(crate) fn find_site(
     settings: &MemberSettings,
     data: Option<&Path>,
     wal: Option<&Path>,
 ) -> Site {
     let is_configured = data.is_some_and(|data| settings.has_data_dir(data));
-    // The commands must not stop a member to repair some other directory.
-    let is_other = data.is_some() && !is_configured && settings.data_dir().is_ok();
-    let mut site = if is_other {
+    // Ignore the settings if they name another directory, so that no command stops a member to
+    // repair files that it does not use.
+    let is_other_directory = data.is_some() && !is_configured && settings.data_dir().is_ok();
+    let mut site = if is_other_directory {
         Site::default()
     } else if let Some(workload) = &settings.workload {
         Site::of(workload, settings.own_data_dir().as_deref())
@@ -30,7 +32,7 @@ pub(crate) fn find_site(
         };
         Site { deployment, ..Site::default() }
     };
-    if !is_other && !settings.files.is_empty() {
+    if !is_other_directory && !settings.files.is_empty() {
         site.config = Some(settings.place());
         site.config_files.clone_from(&settings.files);
     }

@@ -126,7 +126,8 @@ impl RaiseQuota {
                 "In {place}, give {whom} {setting}, so that you can clear the alarm."
             ))
         };
-        // The kubelet restarts a static Pod as soon as its manifest changes.
+        // For kubeadm, edit each manifest only at that member's turn, because the kubelet restarts
+        // a static Pod as soon as its manifest changes.
         let edits_in_turn = matches!(own.site.deployment, Deployment::Kubeadm(_));
         let edit_one = |name: &str| if edits_in_turn { edit(name) } else { RepairPlan::empty() };
         let wait = |name: &String| match members.len() {

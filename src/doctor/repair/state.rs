@@ -55,7 +55,8 @@ impl MemberState {
         matches!(self.presence, MemberPresence::Runs | MemberPresence::Answers)
     }
 
-    /// Older releases open the database again by its path to send a snapshot.
+    /// Returns whether the member can be saved only by an export. An older release cannot send a
+    /// snapshot of a deleted database, because it opens the file again by its path.
     pub(crate) fn needs_export(&self) -> bool {
         let is_fixed = |version| SNAPSHOT_OF_DELETED_FILE.nearest_after(version).is_none();
         self.has_lost_file && !self.version.as_ref().is_some_and(is_fixed)

@@ -24,7 +24,7 @@ pub(crate) struct StatefulSet {
     spec: StatefulSetSpec,
 }
 
-/// The manifests can hold passwords.
+/// Prints only the name, because the manifests can hold passwords.
 impl std::fmt::Debug for StatefulSet {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         f.write_str(&self.name)

@@ -22,7 +22,8 @@ impl DowngradeState {
     ///
     /// A status comes with a handle for its member if that is a voter with a quorum.
     pub(crate) async fn find(members: &[(&StatusResponse, Option<Client>)]) -> Self {
-        // A member that lags may not know of the start or the end.
+        // Ask the member with the highest applied index, because one that lags may not know of the
+        // start or the end.
         let newest = members
             .iter()
             .map(|(status, _)| status)
@@ -45,8 +46,9 @@ impl DowngradeState {
         }
     }
 
-    /// A validation changes nothing. etcd first checks that the target is one below the cluster
-    /// version, which is 3.4 while any member runs that release.
+    /// Asks etcd to validate a downgrade, which changes nothing, and fails if one is in progress.
+    /// etcd first checks that the target is one below the cluster version. That is 3.4 while any
+    /// member runs that release, so this tries two targets.
     async fn validate(member: &Client) -> Self {
         for version in ["3.4.0", "3.3.0"] {
             let action = DowngradeAction::Validate.into();
@@ -59,7 +61,8 @@ impl DowngradeState {
                 Err(error) => return Self::Unknown(reason(&error)),
             }
         }
-        // A new cluster has the version 3.0, from which no downgrade can begin.
+        // Neither target fits, as in a new cluster. It has the version 3.0, from which no downgrade
+        // can begin.
         Self::Off
     }
 

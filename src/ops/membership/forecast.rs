@@ -107,7 +107,8 @@ impl Forecast {
         if adds && cluster.downgrade.is_in_progress() {
             forecast.risks.push(MembershipRisk::Downgrading);
         }
-        // A read proves that enough of the present voters run, but not that they have caught up.
+        // Also check the quorum if a voter lags and no probe was committed. A read proves that
+        // enough voters run, but not that they have caught up.
         let may_wait_for_voter = !cluster.has_committed && !forecast.lagging().is_empty();
         if forecast.changes_voters || may_wait_for_voter {
             forecast.check_quorum(cluster, proposal);
@@ -167,15 +168,17 @@ impl Forecast {
 
     fn check_quorum(&mut self, cluster: &ClusterObservation, proposal: ProposedChange<'_>) {
         if self.most_ready() < self.quorum() {
-            // A voter that serves no client can still store entries. A commit without the removed
-            // member proves that enough of them do.
+            // Make one exception: the member to remove is disconnected, and a probe was committed
+            // without it. That proves that enough voters store entries, even if some serve no
+            // client.
             let is_absent = |(member, presence): &(Member, RaftPresence)| {
                 proposal == ProposedChange::Remove(member.id)
                     && *presence == RaftPresence::Disconnected
             };
             let may_store = self.most_ready() + self.count(Readiness::Lagging(Lag::Stalled));
-            let is_proven = cluster.has_committed && cluster.members.iter().any(is_absent);
-            if !is_proven || may_store < self.quorum() {
+            let has_committed_without_member =
+                cluster.has_committed && cluster.members.iter().any(is_absent);
+            if !has_committed_without_member || may_store < self.quorum() {
                 self.risks.push(MembershipRisk::LosesQuorum);
             }
         } else if self.count(Readiness::Ready) < self.quorum() {
@@ -199,7 +202,7 @@ impl Forecast {
             cluster.readiness(learner.id),
             Readiness::Disconnected | Readiness::Lagging(_)
         );
-        // etcd itself rejects the promotion of a learner that has never started.
+        // Report only a learner that has started. etcd itself rejects the promotion of any other.
         if has_failed && !learner.name.is_empty() {
             self.risks.push(MembershipRisk::FailedLearner(display_name(learner)));
         }
@@ -264,7 +267,8 @@ impl Forecast {
 }
 
 impl ProposedChange<'_> {
-    /// Like etcd, this compares the text of the URLs.
+    /// Returns whether the change uses a peer URL of another `member`. Like etcd, this compares the
+    /// text of the URLs.
     fn takes_url_of(self, member: &Member) -> bool {
         match self {
             Self::Remove(_) | Self::Promote(_) => false,

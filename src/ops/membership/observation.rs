@@ -217,7 +217,8 @@ impl ClusterObservation {
         unchecked.suggest("after `ekctl move-leader`, the new leader's view decides");
     }
 
-    /// `counted` has the voters on which an answer relies.
+    /// Adds a question about those `counted` voters that may really be learners. `counted` has the
+    /// voters on which an answer relies.
     pub(super) fn note_unknown_roles(&self, counted: &[u64], unchecked: &mut Unchecked) {
         let ids = || self.roles.unverified.iter().copied().filter(|id| counted.contains(id));
         let names: Vec<_> = ids().map(|id| self.name(id)).collect();

@@ -80,7 +80,8 @@ pub(crate) async fn observe(
     for member in survey.members() {
         let seen = replication.as_ref().ok().and_then(|all| all.get(&member.id)).copied();
         let mut own = liveness.remove(&member.id);
-        // etcd checks the connections of the voters itself, but it promotes a learner that has died.
+        // Examine the ports of a learner that nothing else shows. etcd checks the connections of
+        // the voters itself, but it promotes a learner that has died.
         let is_unknown = seen.is_none() && matches!(own, Some(Liveness::Unknown(_)));
         if is_unknown
             && member.is_learner
@@ -174,7 +175,8 @@ fn roles_by_endpoints(topology: &Topology) -> RaftRoles {
 }
 
 async fn question(client: &Client, survey: &MemberSurvey, member: &Member) -> MemberView {
-    // A silent client port must not delay the reading of the metrics listeners.
+    // Read the metrics listeners at the same time, so that a silent client port does not delay
+    // them.
     let (mut view, _) =
         join(MemberView::find(client, survey, member), survey.listeners(client)).await;
     view.read_metrics(client, survey).await;
@@ -197,7 +199,7 @@ async fn examine_leader(
 ) -> Result<BTreeMap<u64, Replication>, String> {
     let (connected, metrics) = listen(leader, survey.members()).await?;
     let followers: Vec<_> = connected.iter().copied().filter(|id| *id != leader.id).collect();
-    // Without the counts, a member that cannot be asked stays unknown.
+    // Go on without the counts if that fails. A member that cannot be asked then stays unknown.
     let missing = survey::find_missing_entries(leader, &followers, CATCH_UP_TIME).await;
     let mut missing = missing.unwrap_or_default();
     missing.insert(leader.id, 0);
@@ -222,7 +224,8 @@ async fn listen(
         leader.read().await.required()?;
         let waited = first_heartbeat.get_or_insert_with(Instant::now).elapsed();
         let latest = leader.metrics().await.required()?;
-        // A follower receives no messages from the other followers.
+        // Require that it still leads, because a follower receives no messages from the other
+        // followers.
         let leads = latest.value("etcd_server_is_leader").is_some_and(|value| value > 0.0);
         let sample = match latest.since(&first) {
             Some(sample) if leads => sample,
@@ -233,8 +236,7 @@ async fn listen(
             .map(|it| it.id)
             .partition(|id| *id == leader.id || sample.has_heard(*id));
         let limit = |id| {
-            let [_, has_link] = sample.link(id);
-            if has_link { CATCH_UP_TIME } else { SILENCE_WITHOUT_LINK }
+            if sample.is_linked_now(id) { CATCH_UP_TIME } else { SILENCE_WITHOUT_LINK }
         };
         if silent.into_iter().all(|id| waited >= limit(id)) {
             return Ok((connected, latest));

@@ -31,7 +31,7 @@ pub(crate) async fn await_learner(
 ) -> Result<(), StrayLearner> {
     while let Ok(survey) = MemberSurvey::list(client, &[]).await {
         let members = survey.members();
-        // A member has no name until it starts.
+        // If no member has that name, watch the unnamed ones. A member has no name until it starts.
         let mut learners = match select(members, wanted) {
             Ok(member) => vec![member],
             Err(_) => members.iter().filter(|member| member.name.is_empty()).collect(),

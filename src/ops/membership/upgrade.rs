@@ -32,7 +32,7 @@ impl Upgrade {
             return Ok(None);
         }
         let Some(from) = cluster.cluster_version.as_ref().map(|it| it.minor).or(minor(id)) else {
-            // The leader's metrics would have the cluster version.
+            // Report the gap in the leader's metrics, which would have had the cluster version.
             let leader = cluster.roles.leader.and_then(|(_, id)| cluster.metrics_gaps.get(&id));
             gaps.push(leader.cloned().unwrap_or_else(|| cluster.release_gap(id)));
             return Err(gaps);
@@ -43,13 +43,14 @@ impl Upgrade {
         }
     }
 
-    /// A new cluster has the version 3.0 until all of its members have answered.
+    /// Returns an upgrade only for a rise by one minor version. A larger rise is that of a new
+    /// cluster, which has the version 3.0 until all of its members have answered.
     pub(crate) fn between(from: i64, to: i64) -> Option<Self> {
         (from.checked_add(1) == Some(to)).then_some(Self { from, to })
     }
 }
 
-/// Since etcd 3.6, the storage version follows the cluster's.
+/// Returns the storage version, which follows the cluster version since etcd 3.6.
 pub(crate) fn storage_version(statuses: &[&StatusResponse]) -> Option<Version> {
     statuses.iter().find_map(|status| Version::parse(&status.storage_version))
 }
@@ -63,7 +64,7 @@ pub(super) async fn fetch_cluster_version(
     let page: serde_json::Value = serde_json::from_str(&page).unwrap_or_default();
     match page["etcdcluster"].as_str() {
         Some(text) => Version::parse(text),
-        // The port may serve only gRPC.
+        // Fall back on the statuses, because the port may serve only gRPC.
         None => storage_version(statuses),
     }
 }

@@ -130,7 +130,7 @@ impl MemberSurvey {
             return false;
         }
         let ports = Vec::from_iter(member.peer_ur_ls.iter().map(|url| Endpoint::parse(url, false)));
-        // The loopback address of a remote member leads to this machine.
+        // Do not judge a loopback address, which for a remote member would lead to this machine.
         if Endpoint::parse(&location.endpoint, false).is_local()
             || ports.iter().any(Endpoint::is_local)
         {
@@ -147,12 +147,13 @@ impl MemberSurvey {
         if let Some(service) = client.service_at(&location.endpoint) {
             return !service.workload.state().is_running;
         }
-        // A member has a name once it has started.
+        // A member without a name has never started.
         if member.name.is_empty() {
             return true;
         }
         let address = |url: &str| Endpoint::parse(url, false);
-        // The loopback address of a remote member leads to this machine.
+        // Trust a refusal on loopback only if the cluster is on this machine. The loopback address
+        // of a remote member would also lead here.
         let is_local = self.topology.own_seeds().any(|(seed, _)| address(seed).is_local());
         if !is_local || !has_no_listener(&address(&location.endpoint), location.cause.as_ref()) {
             return false;

@@ -92,7 +92,7 @@ async fn compare_with_raft(leader: &MemberProbe, ids: &[u64]) -> Result<Vec<u64>
     let mut zombies = ids.to_vec();
     zombies.retain(|id| !progress.contains_key(&format!("{id:x}")));
     if !zombies.is_empty() {
-        // The list may be older than a removal.
+        // List the members again, because `ids` may be older than a removal.
         let listed = leader.member_list(false).await.required()?.members;
         zombies.retain(|id| listed.iter().any(|member| member.id == *id));
     }

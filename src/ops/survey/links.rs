@@ -35,7 +35,8 @@ pub(crate) enum ElectionForecast {
 impl PeerLinks {
     pub(crate) fn new<'m>(pages: impl IntoIterator<Item = (u64, &'m MemberMetrics)>) -> Self {
         let views = pages.into_iter().map(|(id, page)| (id, page.peer_links()));
-        // A member that works has some link, so a page without any does not report them.
+        // Drop a page without any link. A member that works has some, so such a page does not
+        // report them.
         Self { views: views.filter(|(_, view)| !view.is_empty()).collect() }
     }
 
@@ -47,16 +48,19 @@ impl PeerLinks {
     fn between(&self, [a, b]: [u64; 2]) -> Link {
         let end = |own, peer| self.views.get(&own).map(|view| view.get(&peer).copied());
         match (end(a, b), end(b, a)) {
-            // A connection in either direction marks the link at both ends.
+            // A connection in either direction marks the link at both ends, so it is down if one
+            // end has never seen it.
             (Some(None), _) | (_, Some(None)) => Link::Down,
             (Some(Some(true)), Some(Some(true))) => Link::Up,
-            // The link may work in one direction, which suffices. Or one end has not noticed its loss.
+            // If only one end reports the link as up, it may work in one direction, which suffices.
+            // But that end may also have missed its loss.
             (Some(Some(true)), _) | (_, Some(Some(true))) | (None, None) => Link::Unknown,
             (Some(Some(false)), _) | (_, Some(Some(false))) => Link::Down,
         }
     }
 
-    /// A voter that reaches a quorum is not enough. It loses the election if its log is the shortest.
+    /// Looks for `quorum` voters that all reach each other. One voter that reaches a quorum is not
+    /// enough, because it loses the election if its log is the shortest.
     pub(crate) fn election(&self, voters: &[u64], quorum: usize) -> ElectionForecast {
         let pairs = |wanted: Link| {
             let all = voters.iter().enumerate();

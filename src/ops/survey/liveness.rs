@@ -171,8 +171,8 @@ fn is_lost_in_election(error: &Error) -> bool {
         || error.status().is_some_and(|status| status.message == PROPOSAL_DROPPED)
 }
 
-/// etcd 3.4 sends this reply without a header. The status on the same connection then names the
-/// sender.
+/// Lists the alarms. etcd 3.4 sends this reply without a header, so this then takes the header of a
+/// status on the same connection.
 async fn list_alarms(port: &Client) -> Result<AlarmResponse, Error> {
     let request = AlarmRequest { action: AlarmAction::Get.into(), ..AlarmRequest::default() };
     let mut reply = port.alarm(request).await?;
@@ -216,7 +216,8 @@ impl MemberSurvey {
                 location.cause == Some(Cause::Refused) && *liveness != Some(Liveness::Down)
             })
             .collect();
-        // The user can have another name for a member's address.
+        // The user can have another name for a member's address. So count the refusing members as
+        // down if at least as many of the user's unlisted endpoints refuse too.
         if refusing.len() <= self.count_unlisted_refusals() {
             for (.., liveness) in &mut refusing {
                 *liveness = Some(Liveness::Down);
@@ -249,7 +250,8 @@ impl MemberSurvey {
             Some(Cause::Silent(_) | Cause::Pending(_) | Cause::Unanswered(_)) => {
                 Liveness::Fails(why.to_owned())
             }
-            // An advertised URL can be wrong, or closed to this machine.
+            // This proves no fault, because an advertised URL can be wrong, or closed to this
+            // machine.
             _ => Liveness::Unknown(probe.gap(EvidenceSource::Status, why)),
         }
     }
@@ -260,7 +262,7 @@ impl MemberSurvey {
     }
 }
 
-/// `voter` has just completed the probe.
+/// Waits for a learner to apply what `voter` has committed. `voter` has just completed the probe.
 async fn check_learner(
     client: &Client,
     learner: &MemberProbe,

@@ -65,7 +65,7 @@ impl MemberSurvey {
         self.listeners.get_or_init(|| Listeners::read(client, &self.metrics_urls, is_member)).await
     }
 
-    /// `member` must be one of [`MemberSurvey::members`].
+    /// Looks for `member` once, and keeps the result. It must be one of [`MemberSurvey::members`].
     pub(crate) async fn locate(&self, client: &Client, member: &Member) -> &LocatedMember {
         let search = async {
             let mut location = self.topology.locate(client, member).await;
@@ -91,7 +91,8 @@ impl MemberSurvey {
     pub(crate) async fn probe(&self, client: &Client, member: &Member) -> MemberProbe {
         let (location, listeners) = join(self.locate(client, member), self.listeners(client)).await;
         let port = || client.at(&location.endpoint);
-        // A defragmentation blocks the status, but not the metrics.
+        // Read the metrics even of a member whose status is pending. A defragmentation blocks the
+        // status, but not the metrics.
         let is_busy = matches!(location.cause, Some(Cause::Pending(_)));
         let probe = MemberProbe {
             id: member.id,

@@ -128,12 +128,13 @@ impl MemberMetrics {
 
     /// Returns what happened after `earlier`, if both readings come from the same process.
     pub(crate) fn since<'m>(&'m self, earlier: &'m Self) -> Option<Sample<'m>> {
-        // The start time is derived from the boot time, which moves when the clock is adjusted.
+        // Allow a difference of one second. The start time is derived from the boot time, which
+        // moves when the clock is adjusted.
         let start = |metrics: &Self| metrics.value(START_TIME).unwrap_or(0.0);
-        let is_same =
+        let is_same_process =
             (start(self) - start(earlier)).abs() <= 1.0 && self.sender() == earlier.sender();
         let seconds = (self.read_at - earlier.read_at).as_secs_f64();
-        is_same.then_some(Sample { pages: [&earlier.page, &self.page], seconds })
+        is_same_process.then_some(Sample { pages: [&earlier.page, &self.page], seconds })
     }
 
     pub(crate) fn value(&self, name: &str) -> Option<f64> {
@@ -180,9 +181,20 @@ impl Sample<'_> {
         second.since(&first)
     }
 
-    /// Returns whether the sampled member had a connection to `peer` at each of the two readings.
-    pub(crate) fn link(self, peer: u64) -> [bool; 2] {
-        self.pages.map(|page| has_link(page, peer))
+    /// Returns whether the sampled member had a connection to `peer` at both readings.
+    pub(crate) fn is_always_linked(self, peer: u64) -> bool {
+        self.pages.iter().all(|page| has_link(page, peer))
+    }
+
+    /// Returns whether the sampled member had a connection to `peer` at neither reading.
+    pub(crate) fn is_never_linked(self, peer: u64) -> bool {
+        !self.pages.iter().any(|page| has_link(page, peer))
+    }
+
+    /// Returns whether the sampled member had a connection to `peer` at the second reading.
+    pub(crate) fn is_linked_now(self, peer: u64) -> bool {
+        let [_, latest] = self.pages;
+        has_link(latest, peer)
     }
 
     /// Returns whether the sampled member was sending a raft snapshot to `peer` at either reading.
@@ -190,7 +202,7 @@ impl Sample<'_> {
         self.pages.iter().any(|page| sends_snapshot_to(page, peer))
     }
 
-    /// Returns whether a raft message from `peer` arrived. [`Self::link`] alone proves little,
+    /// Returns whether a raft message from `peer` arrived. A link alone proves little,
     /// because etcd can count a connection as active long after it went silent.
     pub(crate) fn has_heard(self, peer: u64) -> bool {
         let id = format!("{peer:x}");

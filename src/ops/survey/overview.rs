@@ -64,7 +64,7 @@ impl ClusterOverview {
         Ok(Self::ask_members(client, limited, survey, extent).await)
     }
 
-    /// `limited` has the deadline for finding the members.
+    /// Finds the members, and asks each one. `limited` has the deadline for finding them.
     async fn ask_members(
         client: &Client,
         limited: &Client,
@@ -87,7 +87,8 @@ impl ClusterOverview {
         let is_outside = is_outside(members.iter().map(|member| &member.location));
         join_all(members.iter_mut().map(|member| member.refresh_status(client))).await;
         let may_mislist = members.iter().filter_map(MemberView::status).any(RaftRoles::may_mislist);
-        // These come last. They would affect the response times, and a probe would look like lag.
+        // Send the probes and read the metrics last. They would affect the response times, and a
+        // probe would look like lag.
         let probes = async {
             if extent.probes { survey.liveness(limited, client).await } else { BTreeMap::new() }
         };
@@ -146,7 +147,8 @@ impl ClusterOverview {
         Some((voters().filter_map(MemberView::status).count(), voters().count()))
     }
 
-    /// Only a leader knows how much is committed, so the lag is unknown unless it answers.
+    /// Returns how far `member` is behind the leader. Only a leader knows how much is committed, so
+    /// this is `None` unless it answers.
     pub(crate) fn lag(&self, member: &MemberView) -> Option<u64> {
         lag(member.status()?, self.member(self.leader()?)?.status()?.raft_index)
     }
@@ -210,7 +212,8 @@ impl MemberActivity {
         let rate = |name: &str| {
             let sample = latest.value(name).and(sample)?;
             let [before, after] = sample.values(name, &[]);
-            // Where etcd reports no start time, only a lower count shows a restart.
+            // Give no rate if the count has fallen. Where etcd reports no start time, only that
+            // shows a restart.
             (after >= before).then(|| (after - before) / sample.seconds)
         };
         Self {

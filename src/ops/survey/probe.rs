@@ -86,7 +86,7 @@ impl MemberProbe {
             let (_, header) = port.read_linearizably().await.map_err(|error| reason(&error))?;
             let sender = match header {
                 Some(header) => header.member_id,
-                // A denial has no header.
+                // A denial has no header, so the status must confirm who answers.
                 None => self.exclusive_status().await.required().map(|_| self.id)?,
             };
             Ok(Read { sender: Some(sender), revision: header.map(|header| header.revision) })
@@ -144,7 +144,7 @@ impl MemberProbe {
     ) -> MemberEvidence<T> {
         let fetch = async |port: &Client| {
             let page = port.http_page("/debug/vars").await.map_err(|error| reason(&error))?;
-            // The parser's message could quote the page.
+            // Do not pass on the parser's message, which could quote the page.
             serde_json::from_str(&page).map_err(|_| format!("/debug/vars has no {subject}"))
         };
         self.ask(EvidenceSource::DebugVars, fetch).await

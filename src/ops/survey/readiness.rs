@@ -39,7 +39,7 @@ impl Replication {
         if !self.is_connected {
             return Readiness::Disconnected;
         }
-        // A transfer can end during the check.
+        // Check this before the snapshot, because a transfer can end during the check.
         if self.missing_entries == Some(0) {
             return Readiness::Ready;
         }

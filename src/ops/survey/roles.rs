@@ -41,7 +41,8 @@ impl RaftRoles {
         let members = Vec::from_iter(members);
         let has_old_release = members.iter().filter_map(|it| it.status).any(Self::may_mislist);
         let mut roles = Self::default();
-        // A learner holds no election, so it keeps naming a leader that has died.
+        // Ask only the voters who leads. A learner holds no election, so it keeps naming a leader
+        // that has died.
         for member in members.into_iter().filter(|it| !it.is_listed_as_learner) {
             if member.claims_to_learn() {
                 roles.mislisted.push(member.id);
@@ -63,15 +64,16 @@ impl RaftRoles {
         roles
     }
 
-    /// Words the question about members in [`RaftRoles::unverified`].
+    /// Returns the open question about members in [`RaftRoles::unverified`].
     pub(crate) fn question(names: &[String]) -> String {
         format!("whether `member update` has left {} a learner", names.join(" or "))
     }
 }
 
 impl Testimony<'_> {
-    /// On older releases, `member update` makes a learner a voter in every list, but not in raft.
-    /// Only its metrics then show its role. A member that leads is a voter, whatever they say.
+    /// Returns whether the member reports that it is a learner. On older releases, `member update`
+    /// makes a learner a voter in every list, but not in raft. Only its metrics then show its role.
+    /// A member that leads is a voter, whatever they say.
     fn claims_to_learn(&self) -> bool {
         let metric = self.metrics.and_then(|page| page.value("etcd_server_is_learner"));
         let says_so = metric > Some(0.0) || self.status.is_some_and(|status| status.is_learner);

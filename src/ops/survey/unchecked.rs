@@ -1,4 +1,4 @@
-//! Collects the questions that a check could not answer, and words them as one line.
+//! Collects the questions that a check could not answer, and formats them as one line.
 
 use super::{EvidenceGap, EvidenceSource};
 
