@@ -77,10 +77,7 @@ pub(super) fn check(
         MemberReply::NoAccess(reason) | MemberReply::NoConnection(reason) => {
             if member.is_running() {
                 found.skipped.push(format!("the cluster: {reason}"));
-                // Fall back on the files, which show an alarm without a login.
-                let stored =
-                    ["CORRUPT", "NOSPACE"].into_iter().find(|name| data.alarms.contains(name));
-                if let Some(alarm) = alarm.or(stored) {
+                if let Some(alarm) = alarm.or(stored_alarm(data)) {
                     report_alarm(member, alarm, data, found);
                 }
             }
@@ -162,6 +159,11 @@ pub(super) fn check(
             .extend(checks.iter().filter(|it| awaits_hashes(it)).map(DoctorFinding::labelled));
     }
     request
+}
+
+/// Returns the most serious alarm in the files, which show it without a login.
+fn stored_alarm(data: &Diagnosis) -> Option<&'static str> {
+    ["CORRUPT", "NOSPACE"].into_iter().find(|name| data.alarms.contains(name))
 }
 
 /// Returns the repair of a failed cluster check, or `None` if the advice for the data is its repair.
