@@ -48,7 +48,8 @@ pub(crate) fn credentials(settings: &MemberSettings) -> Credentials {
     let mut authorities = [Flag::TrustedCaFile, Flag::PeerTrustedCaFile]
         .into_iter()
         .filter_map(|flag| file(settings, flag));
-    // An installer's certificates are valid again after the repair that these files will check.
+    // Accept an installer's CA without a check. The files are used to check a repair, and the
+    // certificates are valid again after it.
     let issuer = authorities.find(|ca| {
         !stems.is_empty()
             || server.as_ref().is_some_and(|cert| is_trusted(cert, ca, CertificateUsage::Server))
@@ -120,7 +121,8 @@ fn is_trusted(file: &Path, ca: &Path, usage: CertificateUsage) -> bool {
     else {
         return false;
     };
-    // The issuer of an expired server certificate is still the right CA for a client.
+    // Verify a server certificate at a time before its expiry, because its issuer is still the
+    // right CA for a client.
     let last_valid =
         if usage == CertificateUsage::Server { chain.leaf.not_after - 1 } else { i64::MAX };
     chain.allows(usage) && chain.verify(&roots, usage, now.unix_seconds().min(last_valid)).is_ok()
@@ -165,7 +167,8 @@ impl<'a> MemberAccess<'a> {
             AccessTarget::Endpoint(url) => url.is_https(),
         };
         let mut access = Self { target, uses_tls, metrics_url, ca: None, client: None };
-        // The other members are reached at their advertised URLs.
+        // Also add the certificates if only the advertised URLs use TLS, because the other members
+        // are reached at their advertised URLs.
         if uses_tls || settings.advertises_tls() {
             access.add_certificates(settings);
         }
@@ -174,7 +177,7 @@ impl<'a> MemberAccess<'a> {
 
     fn add_certificates(&mut self, settings: &MemberSettings) {
         let found = credentials(settings);
-        // Without a client certificate, the CA still makes the error name what is missing.
+        // Use the CA even without a client certificate, so that the error names what is missing.
         let has_issuer = found.ca.is_some() && found.ca != file(settings, Flag::CertFile);
         if found.are_complete() || has_issuer {
             self.ca = found.ca;

@@ -48,7 +48,7 @@ pub(crate) fn configured_wal<S: Borrow<MemberSettings>>(
     let lacks_segments = |directory: &Path| matches!(has_segments(directory), Ok(false));
     let member = member_of(path)?;
     let spellings = [std::path::absolute(&member), member.canonicalize()];
-    // The configured WAL does not belong to `member.old`.
+    // Require the name `member`, because the configured WAL does not belong to `member.old`.
     let member = spellings.into_iter().flatten().find(|path| path.ends_with(layout::MEMBER))?;
     let usual = member.join(layout::WAL_NAME);
     if !lacks_segments(&usual) {
@@ -57,8 +57,9 @@ pub(crate) fn configured_wal<S: Borrow<MemberSettings>>(
     let settings = find(parent_of(&member))?;
     let settings = settings.borrow();
     let directory = settings.path(Flag::WalDir).ok()??;
-    // A database file can be read alone. The errors for a directory must name its lost WAL.
-    if directory == usual || !path.is_dir() && lacks_segments(&directory) {
+    // If the configured WAL is missing, ignore it for a database file, which can be read alone.
+    // Return it for a directory, so that the errors name it.
+    if directory == usual || (!path.is_dir() && lacks_segments(&directory)) {
         return None;
     }
     Some(SeparateWal { directory, configured_in: Some(settings.place()) })

@@ -73,7 +73,8 @@ pub(crate) fn logged_wal_dir(
     }
     let member = logged_member(settings, log)?;
     let wal = value(member, Flag::WalDir)?;
-    // etcd may know the data directory by another path.
+    // Map a WAL inside the logged data directory to `data_dir`, because etcd may know that
+    // directory by another path.
     Some(match Path::new(wal).strip_prefix(value(member, Flag::DataDir)?) {
         Ok(inside) => data_dir.join(inside),
         Err(_) => settings.locate(wal).unwrap_or(wal.into()),

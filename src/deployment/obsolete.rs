@@ -53,7 +53,7 @@ pub(crate) struct SuccessorSetting {
 impl MemberSettings {
     /// Returns whether these settings turn the v2 API on, in a release that has it.
     pub(crate) fn v2_api(&self) -> V2Api {
-        // The last mention applies.
+        // If the setting is given several times, the last one applies.
         let setting =
             self.obsolete.iter().rfind(|it| matches!(legacy::find(&it.name), Some(Legacy::V2)));
         match setting.map(Obsolete::boolean) {
@@ -83,7 +83,7 @@ impl Obsolete {
             };
         }
         match self.source {
-            // etcd validates no other of these values in its file.
+            // Of these settings, etcd validates only `logger` in its config file.
             SettingForm::FileKey if self.name != Flag::Logger.name() => None,
             SettingForm::FileKey => Some(Fate::Rejected(format!("`{spelled}: {value}`"))),
             _ => Some(Fate::Rejected(format!("{spelled}={value}"))),

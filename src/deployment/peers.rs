@@ -36,7 +36,8 @@ impl<'a> PeerSearch<'a> {
         wait: Option<Duration>,
     ) -> Result<Self, E> {
         let unproven: Vec<_> = candidates.iter().filter(|it| !own.is_configured_with(it)).collect();
-        // If the settings can stand in for the list, a frozen member must not delay the command for long.
+        // Wait less if the settings already prove every candidate, so that a frozen member does not
+        // delay the command for long.
         let limit = if unproven.is_empty() { PATIENCE / 3 } else { PATIENCE };
         let hurried = |client: Client| client.wait_for_ready(false).within(limit);
         if let Some(list) = MemberList::ask(hurried(connect(own)?)).await {

@@ -102,7 +102,7 @@ impl EtcdProcess {
     fn mount_sources(&self, path: &Path) -> Vec<PathBuf> {
         let local = mounts("self");
         let mut sources = Vec::new();
-        // A container's root file system is removed with the container.
+        // Skip the container's root file system, which is removed with the container.
         for volume in mounts(self.pid).iter().filter(|mount| mount.point.parent().is_some()) {
             let Some(on_device) = rebase(path, &volume.point, &volume.root) else { continue };
             let same = local.iter().filter(|mount| mount.device == volume.device);
@@ -116,7 +116,7 @@ impl EtcdProcess {
 fn is_server(command: &[String]) -> bool {
     let suffix = command.first().and_then(|path| path.rsplit('/').next()?.strip_prefix("etcd"));
     suffix.is_some_and(|it| it.bytes().all(|byte| byte.is_ascii_digit() || b"-_.v".contains(&byte)))
-        // The subcommands start proxies.
+        // Exclude etcd's subcommands, which start proxies.
         && command.get(1).is_none_or(|word| word.starts_with('-'))
 }
 

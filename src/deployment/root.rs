@@ -35,7 +35,8 @@ impl NodeRoot {
                 Component::RootDir => inside.clear(),
                 Component::ParentDir => _ = inside.pop(),
                 Component::Normal(name) => match fs::read_link(root.join(&inside).join(name)) {
-                    // The link itself would be followed out of the root.
+                    // Return a path that does not exist, because a caller would follow the link out
+                    // of the root.
                     Ok(_) if links == MAX_LINKS => {
                         return root.join(inside).join("(loop of links)");
                     }

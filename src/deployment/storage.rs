@@ -60,7 +60,7 @@ impl DataPersistence {
         let mut candidates: Vec<_> =
             writable.filter_map(|mount| Some((mount.mount_path.as_ref()?, mount))).collect();
         if let Some(data) = data {
-            // The innermost mount holds the directory.
+            // Keep only the innermost mount that contains the directory.
             candidates.retain(|(path, _)| data.starts_with(path));
             candidates.sort_by_key(|(path, _)| std::cmp::Reverse(path.len()));
             candidates.truncate(1);

@@ -217,7 +217,7 @@ impl Lessor {
 
     /// Ends a hold. With `renewed_at`, the lease starts over from that time.
     pub(super) fn release(&self, id: i64, renewed_at: Option<Instant>) {
-        // The ID may have been revoked and granted again.
+        // Skip a lease without holds, because the ID may have been revoked and granted again.
         if let Some(lease) = self.state().leases.get_mut(&id).filter(|lease| lease.holds > 0) {
             lease.holds -= 1;
             lease.deadline = renewed_at.map_or(lease.deadline, |now| now + seconds(lease.ttl));

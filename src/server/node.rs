@@ -281,7 +281,7 @@ impl ServerNode {
         change: MemberRequest,
     ) -> Result<(u64, Vec<Member>), Unanswered> {
         if self.state.leaderless() && matches!(change, MemberRequest::Promote(_)) {
-            // etcd forwards a promotion to the leader, and fails when it finds none in time.
+            // Fail after a timeout, like etcd when it finds no leader to forward a promotion to.
             tokio::time::sleep(REQUEST_TIMEOUT).await;
             return Err(members::MembershipRefused::NoLeader.into());
         }

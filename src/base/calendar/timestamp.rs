@@ -27,7 +27,7 @@ impl Timestamp {
 
     /// Parses a time such as `2026-01-02T03:04:05.678+01:00`.
     pub(crate) fn parse_rfc3339(text: &str) -> Option<Self> {
-        // The `time` crate accepts any character after the date.
+        // Check the separator here, because the `time` crate accepts any character after the date.
         if !matches!(text.as_bytes().get(10), Some(b'T' | b't' | b' ')) {
             return None;
         }

@@ -99,7 +99,8 @@ impl WorkloadRoute {
             (Basis::Vouched, _) => Some(true),
             (Basis::Private, Workload::Container(it)) => {
                 ContainerProcess::of(&it.inspect).and_then(|process| {
-                    // A read of the socket table can skip a line while other sockets change.
+                    // Look twice, because a read of the socket table can skip a line while other
+                    // sockets change.
                     let look = || process.is_connected(*port, client);
                     look().map(|found| found || look() == Some(true))
                 })
@@ -145,7 +146,8 @@ impl Guess {
         if is_distinct && identity.is_same(found) == Some(true) {
             return Ok(true);
         }
-        // The log has the IDs, and a start script can override the settings.
+        // Prefer the identity in the log, because it has the IDs, and a start script can override
+        // the settings.
         link.logged = link.logged.take().or_else(|| read_log(workload));
         let expected = link.logged.as_ref().unwrap_or(identity);
         match expected.is_same(found) {

@@ -21,6 +21,7 @@ impl WorkloadRoutes {
 
     /// Removes the routes to other members that `keep` rejects.
     pub(crate) fn retain_peers(&mut self, keep: impl Fn(&EtcdService) -> bool) {
+        // Always keep the first route, which leads to the target.
         let mut is_target = true;
         self.0.retain(|route| std::mem::take(&mut is_target) || keep(&route.service));
     }

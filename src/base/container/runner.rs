@@ -149,13 +149,14 @@ impl Call {
                 Err(RecvTimeoutError::Disconnected) => thread::sleep(EXIT_POLL_INTERVAL),
                 Err(RecvTimeoutError::Timeout) => {}
             }
-            // The cap leaves out the time for which this process was suspended.
+            // Cap each step, to leave out the time for which this process was suspended.
             let step = started.elapsed().min(POLL_INTERVAL);
             total += step;
             silence =
                 if let Ok(Chunk::Output(_)) = received { Duration::ZERO } else { silence + step };
             if silence > self.timeout {
-                // A credential helper can outlive the program and keep its pipes open.
+                // Do not wait for the pipes to close, because a credential helper can outlive the
+                // program and keep them open.
                 if has_exited() {
                     break;
                 }

@@ -83,7 +83,8 @@ impl WorkloadSelector {
                     return Container::find(&engine, name).map(Workload::Container);
                 };
                 let note = engine.expect(saved)?;
-                // A saved name is that of a container, and must not turn into a Compose service.
+                // Look up the exact container, so that a saved name cannot turn into a Compose
+                // service.
                 Ok(Workload::Container(Container { note, ..Container::find_exact(&engine, name)? }))
             }
             Self::Pod { context, namespace, name } => {

@@ -55,7 +55,8 @@ impl EtcdService {
             !self.is_deployed_with(other) && twins.iter().any(|twin| twin.is_deployed_with(other))
         };
         neighbors.retain(|other| self.is_peer(other) && !is_in_copy(other));
-        // A member's former container may still exist.
+        // Of the containers with one peer URL, keep the best, because a member's former container
+        // may still exist. Prefer the same deployment, and then a running container.
         neighbors.sort_by_key(|it| (!self.is_deployed_with(it), !it.workload.state().is_running));
         let mut peers = Vec::<Self>::new();
         for other in neighbors {

@@ -55,7 +55,7 @@ impl WorkloadState {
             started: if is_running { time(state.started_at.as_deref()) } else { None },
             restarts: inspect.restart_count,
             is_restarting,
-            // A start resets the exit code.
+            // Report no exit for a running container, because a start resets the exit code.
             last_exit: (!is_running && !matches!(status, "created" | "paused")).then_some(exit),
             obstacle: if is_running { None } else { state.error.as_deref().map(quote) },
             failing_check: is_unhealthy.then_some("health check"),
@@ -129,7 +129,8 @@ impl WorkloadState {
             }
             let is_failure =
                 explanation.reason.as_ref().is_some_and(|reason| reason.starts_with("Failed"));
-            // A Pod whose container is being created has been scheduled since.
+            // Ignore a scheduling failure, because a Pod that creates its container has been
+            // scheduled since.
             let is_outdated = explanation.is("FailedScheduling");
             if self.status == "ContainerCreating" && is_failure && !is_outdated {
                 self.obstacle = explanation.text().as_deref().map(quote);

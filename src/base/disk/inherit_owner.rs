@@ -12,7 +12,8 @@ pub(crate) struct InheritOwner(pub(crate) OnDisk);
 impl Storage for InheritOwner {
     fn open(&self, path: &Path, open: Open) -> Result<Arc<dyn Handle>, Error> {
         let handle = self.0.open(path, open)?;
-        // Only an exclusive creation proves that the name is not a link to some other file.
+        // Change the owner only after an exclusive creation, which proves that the name is not a
+        // link to some other file.
         if let (Open::New(_), Some(file)) = (open, handle.file())
             && let Some(owner) = FileOwner::of_target(parent_of(path))
         {

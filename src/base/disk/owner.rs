@@ -41,7 +41,7 @@ impl FileOwner {
     }
 
     fn change_directory_owner(self, path: &Path) -> io::Result<()> {
-        // A final slash would hide a link.
+        // Remove a final slash with `components`, because the slash would hide a link.
         for part in std::path::absolute(path)?.components().as_path().ancestors() {
             let metadata = part.symlink_metadata()?;
             if metadata.is_symlink() && metadata.uid() != 0 {

@@ -86,7 +86,7 @@ const KEY_DATA: &str = r"()(?:-----BEGIN [A-Z ]*PRIVATE KEY.*|(?:MI[GI]|MHc|MC4C
 /// Returns whether a setting holds the content of a key file. A certificate in base64 also counts.
 pub(crate) fn is_key_data(value: &str) -> bool {
     static PATTERN: LazyLock<Regex> = LazyLock::new(|| compile(KEY_DATA));
-    // A long path can have such letters further on.
+    // Require base64 to be at the start, because a long path can have such letters further on.
     PATTERN.find(value).is_some_and(|found| found.start() <= 1 || found.as_str().starts_with('-'))
 }
 
@@ -224,13 +224,13 @@ fn hide_values(text: String) -> String {
 /// Splits off the last clauses if they have only [`REASON_WORDS`]. Those hold no secret, so they
 /// stay even if everything before them is hidden.
 fn split_reason(text: &str) -> (&str, &str) {
-    let is_known =
+    let is_reason_word =
         |word: &str| REASON_WORDS.split(' ').any(|known| known.eq_ignore_ascii_case(word));
     let mut start = text.len();
-    for clause in text.rsplit(": ").take_while(|clause| clause.split(' ').all(is_known)) {
+    for clause in text.rsplit(": ").take_while(|clause| clause.split(' ').all(is_reason_word)) {
         start = start.saturating_sub(clause.len() + ": ".len());
     }
-    // A single word could be the value after a label.
+    // Require at least two words, because a single word could be the value after a label.
     if text[start..].trim_start_matches(": ").contains(' ') {
         text.split_at(start)
     } else {
@@ -254,7 +254,7 @@ fn without_logins(text: &str) -> String {
     });
     let keep_address = |captures: &Captures<'_>| {
         let end = captures.get(2).or(captures.get(3)).map_or("", |end| end.as_str());
-        // An image has a tag and a digest.
+        // Keep the name of an image, whose tag and digest look like a login and a host.
         if end.starts_with("sha256:") {
             captures[0].to_owned()
         } else {

@@ -166,7 +166,8 @@ fn current_handler(signal: libc::c_int) -> Option<libc::sighandler_t> {
 fn start_cleanup_thread(cleanup: fn()) -> io::Result<()> {
     let (mut reader, writer) = io::pipe()?;
     std::thread::Builder::new().name("cleanup".to_owned()).spawn(move || {
-        // This thread outlives the hook, and must not take signals that other threads wait for.
+        // Block all signals, because this thread outlives the hook, and must not take signals that
+        // other threads wait for.
         let _ = SigSet::all().thread_block();
         let mut number = [0];
         if reader.read_exact(&mut number).is_ok()

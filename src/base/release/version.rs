@@ -32,7 +32,8 @@ impl Version {
         const NEWEST: i64 = READABLE.newest;
         match (self.major, self.minor) {
             (3, 0..=NEWEST) => VersionSupport::Known,
-            // One changed byte gives a current minor version under another major version.
+            // Treat a current minor version under another major version as damage, because one
+            // changed byte gives such a version.
             (..3, _) | (_, ..0 | 4..=NEWEST) => VersionSupport::Invalid,
             _ => VersionSupport::Unknown,
         }

@@ -37,7 +37,7 @@ impl<R> Bounded<R> {
 
 impl<R: Read> Read for Bounded<R> {
     fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
-        // At the limit, one more byte shows whether the input goes on.
+        // At the limit, read one more byte to see whether the input goes on.
         let room = self.limit.saturating_sub(self.read).clamp(1, buffer.len().max(1) as u64);
         let count = self.input.by_ref().take(room).read(buffer)?;
         self.read += count as u64;

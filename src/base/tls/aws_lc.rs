@@ -90,7 +90,8 @@ fn verify_path<'a>(encoded: &[&'a [u8]], now: i64) -> Result<Vec<&'a [u8]>, Reje
         if sys::X509_STORE_CTX_init(context.raw, store.raw, leaf, untrusted) != 1 {
             return Err(out_of_memory());
         }
-        // Without an initial policy set, AWS-LC fails every chain that requires an explicit policy.
+        // Allow any policy. Without an initial policy set, AWS-LC fails every chain that requires
+        // an explicit policy.
         let parameters = sys::X509_STORE_CTX_get0_param(context.raw);
         let any_policy = sys::OBJ_nid2obj(sys::NID_any_policy);
         if sys::X509_VERIFY_PARAM_add0_policy(parameters, any_policy) != 1 {

@@ -58,7 +58,8 @@ pub(crate) async fn observe_handshake(
         .with_custom_certificate_verifier(Arc::new(ServerVerifier::Recording(certificates.clone())))
         .with_client_cert_resolver(request.clone());
     let Ok(name) = ServerName::try_from(host.to_owned()) else { return Greeting::None };
-    // A TLS 1.2 server that requires a certificate ends the handshake, but has shown its own.
+    // Use the certificate even if the handshake fails. A TLS 1.2 server that requires a certificate
+    // ends the handshake, but has shown its own.
     let result = TlsConnector::from(Arc::new(config)).connect(name, stream).await;
     match certificates.get().cloned().and_then(CertificateChain::new) {
         Some(chain) => {

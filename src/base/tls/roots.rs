@@ -81,14 +81,14 @@ impl Roots {
         for intermediate in intermediates {
             presented.push(parse(intermediate)?);
         }
-        let is_named = |root: &&Root| {
+        let is_named_as_issuer = |root: &&Root| {
             presented.iter().any(|each| each.issuer().as_raw() == root.subject.as_ref())
         };
         // Try each root separately. During a CA rotation several roots have the same name, and
         // AWS-LC would try only one of them.
         let peer = Peer { leaf, intermediates, usage, now };
         let mut failure = CertificateError::UnknownIssuer;
-        for root in self.0.iter().filter(is_named) {
+        for root in self.0.iter().filter(is_named_as_issuer) {
             match peer.verify(&root.der) {
                 Ok(()) => return Ok(()),
                 Err(CertificateError::UnknownIssuer) => {}

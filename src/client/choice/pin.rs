@@ -176,7 +176,7 @@ impl ClusterPin {
         let options = HandleOptions { deadline, ..HandleOptions::default() };
         let client = Client { core: core.clone(), options };
         match vet(&client, Purpose::Calls(Pace::Quick, scope)).await {
-            // A slow endpoint may settle the tie.
+            // Vote again and wait longer, because a slow endpoint may settle the tie.
             Err(Error::SplitCluster { .. }) => {
                 vet(&client, Purpose::Calls(Pace::Thorough, scope)).await.map(drop)
             }
@@ -205,7 +205,8 @@ impl ClusterPin {
         let mut state = self.state();
         let previous = state.cluster_id;
         state.cluster_id = cluster_id.or(previous);
-        // An endpoint that split off stays out while no other endpoint responds to compare it with.
+        // Forget the split endpoints only if this vote could compare endpoints, or the cluster
+        // changed.
         let can_compare = candidates.iter().filter(has_leader).count() > 1;
         if can_compare || previous != state.cluster_id {
             state.split.clear();
@@ -237,6 +238,7 @@ impl ClusterPin {
         let mut state = self.state();
         state.cluster_id = state.cluster_id.or(cluster_id);
         let Some(stray) = state.exclusion(endpoint, cluster_id) else {
+            // If the last vote checked only another endpoint, vote again before using this one.
             if state.only_checked.take_if(|checked| checked != endpoint).is_some() {
                 state.voted_at = None;
                 return Err(format!("{endpoint} has not been compared with the other endpoints"));
@@ -249,6 +251,7 @@ impl ClusterPin {
         if matches!(stray.standing, EndpointStanding::Foreign(_))
             && state.members.contains(endpoint)
         {
+            // A former member now reports another cluster. Vote again, but at a limited rate.
             state.voted_at.take_if(|at| at.elapsed() >= REVOTE_INTERVAL);
         } else {
             drop(state);
@@ -267,7 +270,8 @@ impl ClusterPin {
         let is_down =
             matches!(slow.standing, EndpointStanding::Silent | EndpointStanding::Unreachable(_));
         let problem = if is_down { "did not respond" } else { "responded late" };
-        // A member that is only slow is still needed for failover.
+        // Give the hint only for a member that is down, because a slow one is still needed for
+        // failover.
         let hint = (is_down && is_listed)
             .then_some("if that is normal on this machine, leave it out of --endpoints");
         let endpoint = &slow.endpoint;

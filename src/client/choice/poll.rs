@@ -86,7 +86,7 @@ impl Client {
 }
 
 async fn confirm(member: Client) -> EndpointStanding {
-    // The read may use up the caller's deadline.
+    // Give the second check its own time limit, because the read may use up the caller's deadline.
     let mut recheck = member.within(RECHECK_TIMEOUT);
     recheck.options.deadline = None;
     match member.confirm_current().await {
@@ -110,7 +110,8 @@ pub(super) async fn vet(client: &Client, purpose: Purpose) -> Result<Vec<Candida
     }
     let first = candidates.iter().find_map(|each| each.view.cluster_id);
     let cluster = match purpose {
-        // A stray endpoint must not win while the client's own cluster is down.
+        // Judge by the previous cluster, so that a stray endpoint cannot win while that cluster is
+        // down.
         Purpose::Calls(..) if previous.is_some() => {
             mark_foreign_by(&mut candidates, previous, |each| pin.was_member(&each.endpoint))?
         }
@@ -119,7 +120,7 @@ pub(super) async fn vet(client: &Client, purpose: Purpose) -> Result<Vec<Candida
             mark_foreign(&mut candidates, preferred)?
         }
     };
-    // The next step may log in, and must not do that in another cluster.
+    // Record the cluster first, so that a login in the next step cannot reach another cluster.
     pin.record(&client.core, cluster, &candidates);
     if tries_one && let Some(endpoint) = confirm_one(client, &candidates).await? {
         pin.finish_vote_for_one(&client.core, &endpoint);
@@ -166,10 +167,10 @@ async fn identify(
             if first_answer.get_or_insert_with(Instant::now).elapsed() >= NOTICEABLE_WAIT {
                 slow.push(at);
             }
-            // The command needs most of its time for itself.
+            // Wait at most a quarter of the remaining time, because the command needs the rest.
             let deadline = client.options.deadline;
-            let share = deadline.map_or(Duration::MAX, |at| (at - Instant::now()) / 4);
-            wait = next_wait(&candidates, pace, previous).min(share);
+            let time_budget = deadline.map_or(Duration::MAX, |at| (at - Instant::now()) / 4);
+            wait = next_wait(&candidates, pace, previous).min(time_budget);
         }
     }
     if let Some(waited) = first_answer.map(|at| at.elapsed()).filter(|it| *it >= NOTICEABLE_WAIT) {

@@ -243,7 +243,7 @@ impl Client {
         match self.ask(Token::default(), ask_is_denied).await {
             Ok(true) => return Ok(true),
             Ok(false) if self.config().tls.cert.is_none() => return Ok(false),
-            // The certificate may have logged that read in.
+            // Try a login next, because the client certificate may have authenticated that read.
             Ok(false) | Err(_) => {}
         }
         match self.is_password_valid(NO_SUCH_USER, "").await {
@@ -290,7 +290,8 @@ impl Client {
         let read = revision_read();
         match self.core.unary(&options, read, TokenChoice::Current).await {
             Ok((reply, channel)) => Ok((self.at(&channel.endpoint.text), reply.header)),
-            // etcd checks the permission only after the member has caught up with the leader.
+            // Treat a denial as proof that the member is current, because etcd checks the
+            // permission only after the member has caught up with the leader.
             Err(ref error @ Error::Status { ref endpoint, .. })
                 if error.is_text(rpc_errors::DENIED) || error.is_text(rpc_errors::NO_USER) =>
             {

@@ -101,7 +101,8 @@ pub(in crate::client) fn majority<T: Copy + Eq>(
             None => votes.push((value, 1)),
         }
     }
-    votes.sort_by_key(|(value, count)| (Reverse(*count), Some(*value) != preferred));
+    // Put the most votes first, and `preferred` first among equals.
+    votes.sort_by_key(|(value, count)| (Reverse(*count), Reverse(Some(*value) == preferred)));
     let (value, count) = *votes.first()?;
     let mut margin = count - votes.get(1).map_or(0, |(_, count)| *count);
     if margin == 0 && Some(value) == preferred {
@@ -154,7 +155,7 @@ pub(super) fn sort(candidates: &mut [Candidate]) {
     candidates.sort_by_key(|each| match each.standing {
         EndpointStanding::Current if !each.view.is_proxy => (0, Reverse(1)),
         EndpointStanding::Current => (0, Reverse(0)),
-        // Without proof, the member with the newest data loses the least.
+        // None of these is proven current, so prefer the one with the newest data.
         EndpointStanding::Unchecked
         | EndpointStanding::Unconfirmed(_)
         | EndpointStanding::Learner

@@ -33,16 +33,16 @@ pub(super) async fn confirm_one(
 ) -> Result<Option<String>, Error> {
     let responding: Vec<_> = candidates.iter().filter(|each| each.is_unchecked()).collect();
     let traits = |each: &Candidate| (each.view.raft_term, each.view.requires_login);
-    // With two endpoints, `mark_split` needs only one more call.
+    // Skip this shortcut for two endpoints, where `mark_split` needs only one more call.
     if responding.len() < 3 || responding.iter().any(|each| traits(each) != traits(responding[0])) {
         return Ok(None);
     }
     let (token, issuer) = log_in(client).await?;
     let Some(issuer) = issuer else { return Ok(None) };
     let list = member_ids(client, &issuer, &token).await.unwrap_or_default();
-    if !responding.iter().all(|each| list.contains(&each.view.member_id))
-        || !responding.iter().any(|each| each.endpoint == issuer)
-    {
+    let are_all_listed = responding.iter().all(|each| list.contains(&each.view.member_id));
+    let is_issuer_responding = responding.iter().any(|each| each.endpoint == issuer);
+    if !are_all_listed || !is_issuer_responding {
         return Ok(None);
     }
     client.core.login.store(&token);
@@ -77,21 +77,23 @@ pub(super) async fn mark_split(
     let lists = with_leader.iter().map(|(each, token)| member_ids(client, &each.endpoint, token));
     let lists = join_all(lists).await;
     let ids: Vec<_> = with_leader.iter().map(|(each, _)| each.view.member_id).collect();
-    // A proxy has the ID 0, which no list holds.
-    let lacks = |a: usize, b: usize| {
-        ids[b] != 0 && lists[a].as_ref().is_some_and(|list| !list.contains(&ids[b]))
+    // Never count a proxy as missing. It has the ID 0, which no list holds.
+    let list_lacks = |owner: usize, member: usize| {
+        ids[member] != 0 && lists[owner].as_ref().is_some_and(|list| !list.contains(&ids[member]))
     };
+    // Compare with an endpoint of the majority, if possible one that returned its member list.
     let in_majority = (0..ids.len()).filter(|at| is_in_majority(with_leader[*at].0));
     let Some(reference) = in_majority.min_by_key(|at| lists[*at].is_none()) else { return Ok(()) };
     let kept = with_leader[reference].0.endpoint.clone();
     let kept_token = with_leader[reference].1.clone();
     let mut result = Ok(());
     for (at, (candidate, _)) in with_leader.iter_mut().enumerate() {
-        if is_in_majority(candidate) || !(lacks(at, reference) || lacks(reference, at)) {
+        let is_proven_split = list_lacks(at, reference) || list_lacks(reference, at);
+        if is_in_majority(candidate) || !is_proven_split {
             continue;
         }
         candidate.standing = EndpointStanding::Split;
-        // The client's token may have come from the side that is left out.
+        // Replace the client's token, which may have come from the side that is left out.
         if kept_token.value.is_some() {
             client.core.login.store(&kept_token);
         }
@@ -120,7 +122,7 @@ async fn mark_twins(client: &Client, endpoints: &mut [(&mut Candidate, Token)]) 
             && (&first.name, &first.client_ur_ls) != (&entry.name, &entry.client_ur_ls)
         {
             endpoints[at].0.standing = EndpointStanding::Split;
-            // The client's token may have come from the side that is left out.
+            // Replace the client's token, which may have come from the side that is left out.
             if endpoints[kept].1.value.is_some() {
                 client.core.login.store(&endpoints[kept].1);
             }
@@ -165,7 +167,8 @@ async fn learn_hidden_leaders(
         candidate.view.leader = leader.or(candidate.view.leader);
         *slot = token;
     }
-    // One side of a split can have authentication disabled.
+    // Store the first token that has a value, because one side of a split can have authentication
+    // disabled.
     let usable = [&shared].into_iter().chain(&tokens).find(|token| token.value.is_some());
     client.core.login.store(usable.unwrap_or(&shared));
     Ok(tokens)

@@ -17,7 +17,8 @@ impl ClusterHistory {
     ///
     /// Fails if the reply comes from another cluster.
     pub(crate) fn observe(&mut self, header: Option<ResponseHeader>) -> Result<(), Error> {
-        // A reply that grpc-proxy makes up has no cluster ID, and its revision is not the store's.
+        // Ignore a reply that grpc-proxy makes up. It has no cluster ID, and its revision is not
+        // the store's.
         let Some(header) = header.filter(|header| header.cluster_id != 0) else { return Ok(()) };
         let (old, new) = (self.cluster_id, header.cluster_id);
         if old != 0 && old != new {

@@ -144,7 +144,8 @@ impl Topology {
     /// Like [`Topology::discover`], but a silent endpoint delays only the search for its own member.
     pub(crate) async fn discover_quickly(client: &Client) -> Result<Self, Error> {
         let mut vetted = client.vet_endpoints_quickly().await?;
-        // A member that is cut off from its leader blocks on a new login token.
+        // Count a member as slow if only the others have a leader, because it blocks on a new login
+        // token.
         let has_leader = vetted
             .iter()
             .any(|each| each.is_in_cluster() && each.view.leader.is_some_and(|id| id != 0));
@@ -174,7 +175,8 @@ impl Topology {
         own.retain(|(seed, _)| {
             !foreign.contains(seed) && !split.contains(seed) && !proxies.contains(seed)
         });
-        // An endpoint can answer too late for the vote, or tell its cluster only after a login.
+        // Compare the clusters again, because an endpoint can answer too late for the vote, or tell
+        // its cluster only after a login.
         let cluster = majority(own.iter().map(|(_, status)| header(status).cluster_id), None);
         let cluster_id = cluster.map_or(0, |cluster| cluster.value);
         let late = own.extract_if(.., |(_, status)| header(status).cluster_id != cluster_id);
@@ -295,8 +297,8 @@ impl Topology {
         let slow = join_all(self.slow.iter().map(async |url| {
             let view = client.at(url).view().await.ok()?;
             let is_listed = self.members.iter().any(|member| member.id == view.member_id);
-            let is_stray =
-                view.cluster_id? != self.cluster_id || !is_listed && self.list_error.is_none();
+            let is_proven_unlisted = self.list_error.is_none() && !is_listed;
+            let is_stray = view.cluster_id? != self.cluster_id || is_proven_unlisted;
             is_stray.then(|| url.clone())
         }));
         let slow = slow.await.into_iter().flatten();
@@ -349,7 +351,7 @@ impl Topology {
     }
 
     fn client_urls(&self, client: &Client, member: &Member) -> ClientUrls {
-        // The URLs that a container or a Pod advertises mean something else on this machine.
+        // Prefer the route to a container or a Pod, whose advertised URLs mean something else here.
         let mut urls = match client.core.balancer.shared.routes.service_of(member) {
             Some(service) => vec![service.endpoint()],
             // Commands print the chosen endpoint, and a client ignores the login in it.
@@ -451,7 +453,7 @@ fn explain_missing_url(member: &Member) -> &'static str {
 /// Returns a status that has only the IDs of the member at an endpoint.
 async fn identify(endpoint: &Client) -> Result<StatusResponse, Error> {
     let view = endpoint.view().await?;
-    // A learner that requires a login reports its IDs only in its status.
+    // Fall back to the status, because a learner that requires a login reports its IDs only there.
     let Some(cluster_id) = view.cluster_id else { return endpoint.status().await };
     let header = ResponseHeader { cluster_id, member_id: view.member_id, ..Default::default() };
     Ok(StatusResponse { header: Some(header), ..StatusResponse::default() })

@@ -86,7 +86,9 @@ impl Election {
             None => {
                 // If `revision` is 0, an interrupted campaign may have created the key. Keep
                 // `entered` in that case, so that `resign` deletes the key.
-                self.entered &= self.revision == 0;
+                if self.revision != 0 {
+                    self.entered = false;
+                }
                 self.is_held = false;
                 self.revision = 0;
                 Err(RecipeError::NotLeader)
@@ -114,7 +116,8 @@ impl Election {
             return Ok(());
         }
         if self.revision == 0 {
-            // An interrupted campaign may still have created the key.
+            // Delete the key anyway, because an interrupted campaign may still have created the
+            // key.
             self.session.delete(&self.key, 0).await?;
         } else {
             self.if_ours(DeleteRangeRequest::new(&self.key).into()).await?;

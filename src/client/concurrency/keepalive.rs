@@ -494,7 +494,7 @@ impl Task {
         lease.fails_fast = false;
         self.times.insert((lease.due.min(lease.deadline), id));
         for listener in &lease.listeners {
-            // A slow listener misses replies, but the lease is still renewed.
+            // Drop the reply if the listener is slow. The lease is still renewed.
             let _ = listener.answers.try_send(answer);
         }
     }
@@ -523,12 +523,12 @@ impl Task {
 
     fn not_opened(&mut self, error: &Error) {
         self.breaks = self.breaks.saturating_add(1).max(2);
-        let all = !error.is_transient();
+        let is_permanent = !error.is_transient();
         let out_of_reach = match error {
             Error::Login(error) => matches!(**error, Error::Unreachable(_)),
             error => matches!(error, Error::Unreachable(_)),
         };
-        self.end_those(error, |lease| all || (out_of_reach && lease.fails_fast));
+        self.end_those(error, |lease| is_permanent || (out_of_reach && lease.fails_fast));
     }
 
     fn end_those(&mut self, error: &Error, which: impl Fn(&Lease) -> bool) {

@@ -77,7 +77,8 @@ impl LockGuard {
     /// If you drop this future, for example in a timeout, the waiter leaves the queue.
     pub async fn acquire(session: &Session, name: &[u8]) -> Result<Self, RecipeError> {
         let prefix = queue(name);
-        // A counter could repeat in another process that has adopted the same lease.
+        // Use a random suffix, because a counter could repeat in another process that has adopted
+        // the same lease.
         let suffix = format!("-{:016x}", RandomState::new().hash_one(()));
         let key = Bytes::from([&session.key(&prefix)[..], suffix.as_bytes()].concat());
         let (entered, on_entered) = oneshot::channel();

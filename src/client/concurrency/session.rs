@@ -254,7 +254,7 @@ impl Session {
                         return Ok(true);
                     }
                 }
-                // The deletion may have been compacted.
+                // Let the caller read again, because the deletion may have been compacted.
                 Err(WatchError::Compacted { .. }) | Ok(None) => return Ok(false),
                 Err(error) => return Err(error.into()),
             }

@@ -131,8 +131,10 @@ impl Stm {
             return Ok(kv.clone());
         }
         let key = Bytes::copy_from_slice(key);
-        let usable = !self.isolation.pins() || [0, self.prefetched_at].contains(&self.pinned);
-        if usable && let Some(kv) = self.prefetched.remove(&key) {
+        // Use a prefetched key, unless the reads are pinned to another revision.
+        let is_pinned_elsewhere =
+            self.isolation.pins() && self.pinned != 0 && self.pinned != self.prefetched_at;
+        if !is_pinned_elsewhere && let Some(kv) = self.prefetched.remove(&key) {
             if self.isolation.pins() {
                 self.pinned = self.prefetched_at;
             }

@@ -60,7 +60,8 @@ impl RangeReader {
         let in_order = request.sort_order() == SortOrder::None
             || (request.sort_target() == SortTarget::Key
                 && request.sort_order() == SortOrder::Ascend);
-        // With a revision filter, an empty page does not mark the end of the range.
+        // Exclude revision filters, because with them an empty page does not mark the end of the
+        // range.
         let filtered = request.min_mod_revision > 0
             || request.max_mod_revision > 0
             || request.min_create_revision > 0

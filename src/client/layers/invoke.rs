@@ -64,7 +64,8 @@ impl Invoke {
             conn: conn.clone(),
             token,
             require_leader: call.require_leader,
-            // The server would cut off a reply at the deadline that it is told.
+            // Send no deadline if the reply may outlast it, because the server would cut the reply
+            // off.
             deadline: if call.max_silence.is_some() { None } else { call.deadline },
             max_reply: self.max_reply,
             received: call.max_silence.map(|_| call.received.clone()),

@@ -132,7 +132,7 @@ async fn expect_member(core: &Core, request: &Routed, expected: u64) -> Result<(
             *request.conn.member_id.get_or_init(|| view.member_id)
         }
     };
-    // A learner that requires a login reports no ID.
+    // Accept the ID 0, because a learner that requires a login reports no ID.
     if id == expected || id == 0 {
         return Ok(());
     }

@@ -83,7 +83,8 @@ fn judge(needed: u64, server: u64, cluster: Option<u64>) -> Verdict {
     if server < needed {
         return Verdict::OldServer;
     }
-    // Members differ by at most one minor version.
+    // A newer server proves that all members are new enough, because they differ by at most one
+    // minor version.
     if server > needed {
         return Verdict::Safe;
     }
@@ -97,11 +98,11 @@ fn judge(needed: u64, server: u64, cluster: Option<u64>) -> Verdict {
 async fn check(core: &Arc<Core>, request: &Routed, min: MinCluster) -> Result<(), AttemptError> {
     let method = request.call.method;
     let needed = min.minor();
-    // The call needs some of its time for itself.
-    let share = request.call.deadline.map_or(Duration::MAX, |at| (at - Instant::now()) / 2);
-    let give_up = Instant::now() + DECISION_WAIT.min(share);
+    // Use at most half of the remaining time, because the call needs the rest.
+    let time_budget = request.call.deadline.map_or(Duration::MAX, |at| (at - Instant::now()) / 2);
+    let give_up = Instant::now() + DECISION_WAIT.min(time_budget);
     loop {
-        let verdict = match read_page(core, request, PAGE_TIMEOUT.min(share)).await {
+        let verdict = match read_page(core, request, PAGE_TIMEOUT.min(time_budget)).await {
             Some((server, cluster)) => judge(needed, server, cluster),
             None => ask_over_grpc(core, request, needed).await?,
         };
@@ -112,7 +113,8 @@ async fn check(core: &Arc<Core>, request: &Routed, min: MinCluster) -> Result<()
                 return Ok(());
             }
             (Verdict::Mixed, _) => return Err(too_old(Some(needed - 1))),
-            // Scripts add users as soon as a new cluster starts, and it is not being upgraded.
+            // Allow the call. Scripts add users as soon as a new cluster starts, and such a cluster
+            // is not being upgraded.
             (Verdict::OldServer | Verdict::Undecided, MinCluster::NewEncoding(_)) => return Ok(()),
             // A proxy could pass the request to a newer member, so it is not sent.
             (Verdict::OldServer, MinCluster::NewRpc(_)) => return Err(unimplemented(method)),

@@ -70,11 +70,11 @@ impl Client {
             let endpoint = &channel.endpoint;
             let (stream, guess) = dial(endpoint, &self.core.balancer.shared, || {}).await?;
             if guess.is_some() {
-                // Only a gRPC connection can check who answers at this address.
+                // Make a gRPC call first, because only gRPC can check who answers at this address.
                 let view = self.at(&endpoint.text).view().await;
                 view.map_err(|error| Cause::Socket(reason(&error)))?;
             }
-            // etcd routes plaintext HTTP/2 to its gRPC server.
+            // Use HTTP/1.1 without TLS, because etcd routes plaintext HTTP/2 to its gRPC server.
             let version = if endpoint.tls { Version::HTTP_2 } else { Version::HTTP_11 };
             read(exchange(stream, endpoint, version, method, path, &has_begun).await?)
         };

@@ -71,7 +71,7 @@ impl Pipeline {
     async fn measure<F: Future>(&self, call: F) -> F::Output {
         let started = Instant::now();
         let mut call = pin!(call);
-        // An item that needs no request says nothing about the link.
+        // Do not measure an item that needs no request, because it says nothing about the link.
         if let Some(result) = poll_immediate(&mut call).await {
             return result;
         }

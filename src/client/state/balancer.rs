@@ -74,25 +74,28 @@ impl CallRoute {
         self.channels.iter().filter_map(|channel| channel.failure()).collect()
     }
 
+    /// Returns the indexes of the endpoints to try. If none is left, this first admits the avoided
+    /// endpoints, and then the learners.
     fn allowed(&self) -> Vec<usize> {
-        let fit = |at: usize| {
+        let can_serve = |at: usize| {
             self.named || self.learner || self.channels.get(at).is_some_and(|c| !c.is_learner())
         };
-        let clear =
-            |at: usize| !self.avoid.get(at).is_some_and(|avoid| avoid.load(Ordering::Relaxed));
-        let all = 0..self.channels.len();
-        let some: Vec<_> = all.clone().filter(|at| fit(*at) && clear(*at)).collect();
-        if !some.is_empty() {
-            return some;
+        let is_avoided =
+            |at: usize| self.avoid.get(at).is_some_and(|avoid| avoid.load(Ordering::Relaxed));
+        let indexes = 0..self.channels.len();
+        let preferred: Vec<_> =
+            indexes.clone().filter(|at| can_serve(*at) && !is_avoided(*at)).collect();
+        if !preferred.is_empty() {
+            return preferred;
         }
-        let some: Vec<_> = all.clone().filter(|at| fit(*at)).collect();
-        if some.is_empty() { all.collect() } else { some }
+        let serving: Vec<_> = indexes.clone().filter(|at| can_serve(*at)).collect();
+        if serving.is_empty() { indexes.collect() } else { serving }
     }
 }
 
 impl EndpointBalancer {
     pub(crate) fn new(channels: Vec<Arc<Channel>>, shared: Arc<Dialing>) -> Self {
-        // A random first endpoint spreads the load of many short-lived clients.
+        // Start at a random endpoint, to spread the load of many short-lived clients.
         let next = AtomicUsize::new(fastrand::usize(..1 << 16));
         Self { channels: RwLock::new(channels.into()), next, shared }
     }
@@ -239,9 +242,10 @@ impl EndpointBalancer {
                 // `try_pick` has just started this dial.
                 ChannelView::Failed { again, .. } if *again <= now => connecting = true,
                 ChannelView::Failed { again, at: failed } => {
-                    let seen = route.dials.get(*at).is_some_and(|d| channel.failed_dials() > *d)
-                        || failed.is_some_and(|at| at + RECENT > route.began);
-                    if !route.wait && !seen {
+                    let failed_during_call =
+                        route.dials.get(*at).is_some_and(|d| channel.failed_dials() > *d)
+                            || failed.is_some_and(|at| at + RECENT > route.began);
+                    if !route.wait && !failed_during_call {
                         // The endpoint last failed before this call began, so dial it once more.
                         channel.start();
                         connecting = true;

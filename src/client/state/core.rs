@@ -253,7 +253,8 @@ impl Core {
     }
 
     fn requires_leader(&self) -> bool {
-        // With one endpoint there is nowhere to move, and the member may find a leader in time.
+        // By default, require a leader only if the call can move to another endpoint. A single
+        // member may still find a leader in time.
         self.config.require_leader || self.pin.is_enabled() && self.balancer.channels().len() > 1
     }
 

@@ -73,7 +73,7 @@ pub(crate) struct Login {
     keeps_token: AtomicBool,
 }
 
-// The credentials include the password.
+// Omit the credentials, which include the password.
 debug_only!(Login: timeout);
 
 impl Login {
@@ -184,7 +184,7 @@ impl Login {
             {
                 (None, endpoint.clone())
             }
-            // The vote before this login made a login of its own.
+            // Do not wrap the error twice. It comes from the login of the vote before this one.
             Err(error @ Error::Login(_)) => return Err(error),
             Err(error) => return Err(Error::Login(Box::new(error))),
         };
@@ -214,11 +214,12 @@ async fn send_login(
 ) -> Result<(AuthenticateResponse, Arc<Channel>), Error> {
     let may_move = options.endpoint.is_none() && core.pin.is_enabled();
     let endpoints = if may_move { core.balancer.channels().len() as u32 } else { 1 };
-    let share = options.deadline.map_or(Duration::MAX, |at| (at - Instant::now()) / endpoints);
+    let time_budget =
+        options.deadline.map_or(Duration::MAX, |at| (at - Instant::now()) / endpoints);
     let logins = (0..endpoints).map(|turn| {
         Box::pin(async move {
             if turn > 0 {
-                tokio::time::sleep(share.min(MAX_LOGIN_STAGGER) * turn).await;
+                tokio::time::sleep(time_budget.min(MAX_LOGIN_STAGGER) * turn).await;
             }
             // Before 3.4.28, etcd rejects a login that carries an expired token.
             core.unary(options, request.clone(), TokenChoice::Fixed(Token::default())).await

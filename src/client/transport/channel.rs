@@ -290,12 +290,17 @@ impl Channel {
                 if closed_early && matches!(cause, Cause::Lost(_)) {
                     cause = self.diagnose_early_close(cause, wants_client_certificate).await;
                 }
-                // `retire` may have replaced this connection already.
-                let current = matches!(&*self.state(), State::Ready(now) if same.as_ptr() == Arc::as_ptr(now));
-                if is_checked && !current {
+                // Leave the state alone if `retire` has already replaced this connection.
+                let is_current = matches!(
+                    &*self.state(),
+                    State::Ready(now) if same.as_ptr() == Arc::as_ptr(now)
+                );
+                if is_checked && !is_current {
                     return;
                 }
-                if is_checked && !silent && !closed_early && !never_worked(&cause) {
+                // Report a connection that worked as lost. Count any other as a failed dial.
+                let is_failed_dial = !is_checked || silent || closed_early || never_worked(&cause);
+                if !is_failed_dial {
                     return self.change(State::lost(cause));
                 }
                 cause
@@ -340,7 +345,13 @@ impl Channel {
         let end = match conn::open(stream, self.shared.times, has_certificate).await {
             Ok((conn, driver)) => tokio::select! {
                 Ok(()) = conn.established() => return None,
-                (cause, spoke) = driver.run() => (!spoke).then_some(cause)?,
+                (cause, spoke) = driver.run() => {
+                    // A server that has sent anything did not reject the certificate.
+                    if spoke {
+                        return None;
+                    }
+                    cause
+                }
             },
             Err(cause) => cause,
         };

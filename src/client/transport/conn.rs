@@ -371,7 +371,8 @@ impl Driver {
                 biased;
                 end = &mut connection => break match end {
                     Ok(()) => shared.cause(),
-                    // Calls in flight inherit this cause, and the server may have processed them.
+                    // Do not report `Unprocessed`, because calls in flight inherit this cause, and
+                    // the server may have processed them.
                     Err(error) => match shared.broken(&error).cause {
                         Cause::Unprocessed(text) => Cause::Lost(text),
                         cause => cause,

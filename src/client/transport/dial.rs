@@ -119,7 +119,7 @@ pub(crate) async fn dial(
             Err(Cause::NoClientCertificate)
         }
         Ok(Err(error)) => match handshake_cause(&error, trust.has_certificate()) {
-            // A plaintext etcd closes the connection when it receives a TLS hello.
+            // Test for a plaintext etcd, which closes the connection when it receives a TLS hello.
             Cause::HandshakeClosed => {
                 let by = by.min(Instant::now() + Duration::from_secs(2));
                 let plain = answers_to_plaintext(endpoint, dialing, by, limit).await;

@@ -130,8 +130,9 @@ pub(crate) fn remove_logins(endpoints: &mut [String]) -> Vec<Url> {
     for (position, text) in (1..).zip(endpoints) {
         let url = Url::new(&text);
         let Endpoint { target, tls, .. } = Endpoint::parse(text, false);
-        if invalid.contains(&url) || !invalid.is_empty() && matches!(target, Target::Bad(_)) {
-            // The first endpoint's scheme can turn on TLS for the others.
+        let may_hold_password_part = !invalid.is_empty() && matches!(target, Target::Bad(_));
+        if invalid.contains(&url) || may_hold_password_part {
+            // Keep `https://`, because the first endpoint's scheme can turn on TLS for the others.
             *text = format!("{}{HIDDEN} {position}]", if tls { "https://" } else { "" });
         } else {
             *text = url.address();

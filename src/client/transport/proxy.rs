@@ -62,6 +62,7 @@ impl Proxy {
         // The error messages omit the URL, which may contain a password.
         let invalid = |reason| Cause::Proxy(format!("URL {reason}; use http://HOST:PORT"));
         let matcher = Matcher::builder().https(escape_login(&self.url)).build_lossy();
+        // `Matcher` returns the parsed proxy URL only for a destination, so pass a dummy one.
         let proxy = matcher.intercept(&Uri::from_static("https://endpoint"));
         let proxy = proxy.ok_or_else(|| invalid("is invalid"))?;
         let uri = proxy.uri();
@@ -91,6 +92,7 @@ impl Proxy {
         }
         let entries: Vec<_> =
             entries().filter_map(|entry| to_curl_syntax(entry, host, port)).collect();
+        // `Matcher` tests the exceptions only if it has a proxy, so give it a dummy one.
         let matcher = Matcher::builder().https("http://proxy").no(entries.join(",")).build_lossy();
         let uri = format!("https://{}", authority(host, port)).parse::<Uri>();
         uri.is_ok_and(|uri| matcher.intercept(&uri).is_none())
@@ -118,13 +120,21 @@ fn escape_login(url: &str) -> String {
 /// port must match, and `.domain` or `*.domain` covers only subdomains.
 fn to_curl_syntax<'a>(entry: &'a str, host: &str, port: u16) -> Option<&'a str> {
     let name = match entry.rsplit_once(':') {
-        Some((name, only)) if name.ends_with(']') || !name.contains(':') => {
-            (only.parse() == Ok(port)).then_some(name)?
+        // The guard excludes a bare IPv6 address, which has colons but no port.
+        Some((name, entry_port)) if name.ends_with(']') || !name.contains(':') => {
+            if entry_port.parse() != Ok(port) {
+                return None;
+            }
+            name
         }
         _ => entry,
     };
     let name = name.trim_matches(['[', ']']).trim_start_matches('*').trim_end_matches('.');
-    name.strip_prefix('.').is_none_or(|domain| !domain.eq_ignore_ascii_case(host)).then_some(name)
+    // `.domain` does not cover the domain itself.
+    if name.strip_prefix('.').is_some_and(|domain| domain.eq_ignore_ascii_case(host)) {
+        return None;
+    }
+    Some(name)
 }
 
 fn authority(host: &str, port: u16) -> String {

@@ -28,7 +28,7 @@ pub(crate) struct TlsCache {
     cache: Mutex<Option<(PemFiles, Arc<ClientConfig>)>>,
 }
 
-// The cached configuration holds the private key and session tickets.
+// Omit the cached configuration, which holds the private key and session tickets.
 debug_only!(TlsCache: options);
 
 #[derive(Debug, Clone, Default, PartialEq, Eq)]

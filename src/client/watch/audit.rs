@@ -60,7 +60,7 @@ impl Audit {
         if self.core.is_none() {
             return Ok(());
         }
-        // The member either lags or was restored.
+        // Audit at once if the member is behind this watch, because it either lags or was restored.
         if reply.created && self.history.is_ahead_of(reply.header) {
             self.due = Instant::now();
         }
@@ -91,6 +91,6 @@ impl Audit {
 async fn read(client: Client, key: Bytes, mut history: ClusterHistory) -> Result<(), Error> {
     let any = revision_read();
     let request = if key.is_empty() { any } else { RangeRequest { key, ..any } };
-    // The stream itself deals with an outage.
+    // Ignore a failed read, because the stream itself deals with an outage.
     client.range(request).await.map_or(Ok(()), |reply| history.confirm(reply.header))
 }

@@ -272,7 +272,8 @@ impl Hub {
     }
 
     fn request_checkpoint(&mut self) {
-        // The servers that assign their own watch IDs do not support progress requests.
+        // Request progress only from a server that accepts our watch IDs. The others do not support
+        // it.
         if self.echoes == Some(true)
             && let Some((stream, core)) = self.stream.as_ref().zip(self.core.upgrade())
             && let Some(watch) = self.watches.values().next()
@@ -352,7 +353,7 @@ impl Hub {
         self.last_requested_id = 0;
         self.echoes = None;
         self.progress_order = ProgressOrder::Unknown;
-        // The previous stream may have been closed while a create request was unanswered.
+        // Forget the create requests that the previous stream left unanswered.
         self.creating.clear();
         self.ids.clear();
     }
@@ -523,7 +524,7 @@ impl Hub {
     }
 
     fn canceled(&mut self, reply: WatchResponse) {
-        // A reply with an unknown ID only acknowledges the hub's own cancel request.
+        // Ignore a reply with an unknown ID, which only acknowledges the hub's own cancel request.
         let Some(id) = self.ids.remove(&reply.watch_id) else { return };
         self.rejected(id, reply);
     }

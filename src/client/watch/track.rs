@@ -115,7 +115,8 @@ impl Track {
         if reply.events.is_empty() && !reply.fragment && self.fragments.is_empty() {
             let revision = reply.header.as_ref().map_or(0, |header| header.revision);
             if addressed_to_watch {
-                // A lagging member can report a revision that the watch has passed.
+                // Never move back, because a lagging member can report a revision that the watch
+                // has passed.
                 self.resume = self.resume.max(revision.saturating_add(1));
             }
             // Deliver periodic notifications only if the caller set `progress_notify`.
@@ -128,7 +129,7 @@ impl Track {
             reply.events = events;
         }
         if reply.fragment {
-            // The newest revision may continue in the next fragment.
+            // Hold back the newest revision, because it may continue in the next fragment.
             let newest = reply.events.last().map_or(0, revision);
             let complete = if self.splits_responses {
                 reply.events.partition_point(|event| revision(event) < newest)

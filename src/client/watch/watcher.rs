@@ -198,7 +198,7 @@ impl Client {
             };
             match hub.send(add) {
                 Ok(()) => break hub,
-                // The hub stopped after it was looked up.
+                // Try again, because the hub stopped after it was looked up.
                 Err(back) => add = back.0,
             }
         };
@@ -298,7 +298,8 @@ impl Watcher {
         &self,
         key: Bytes,
     ) -> impl Future<Output = Result<i64, WatchError>> + use<> {
-        // A store that was never compacted has the compact revision -1.
+        // Start at -2, which is below any compact revision. A store that was never compacted has
+        // -1.
         let request = WatchCreateRequest { key, start_revision: -2, ..Default::default() };
         let (queue_sender, queue) = mpsc::unbounded_channel();
         let (done, created) = oneshot::channel();

@@ -14,7 +14,7 @@ pub(super) fn read(inspect: &Inspect, settings: &mut MemberSettings) -> Launch {
     settings.working_directory = Some(config.working_dir.as_deref().unwrap_or("/").into());
     settings.mounts = ContainerVolume::list(inspect, &[]).into_iter().map(Mount::from).collect();
 
-    // The engine sets this variable, but does not list it.
+    // Add `HOSTNAME`, which the engine sets but does not list.
     let host_name = config.hostname.as_deref().map(|name| ("HOSTNAME", name));
     let variables = host_name.into_iter().chain(inspect.variables());
     let mut environment: Environment =
@@ -27,7 +27,8 @@ pub(super) fn read(inspect: &Inspect, settings: &mut MemberSettings) -> Launch {
     if bitnami::runs_script(&command) {
         environment.insert("ETCD_DATA_DIR".into(), bitnami::DATA_DIR.into());
     } else if arguments.is_none() && environment.contains_key(bitnami::APP_NAME) {
-        // Another script in that image may run Bitnami's, or etcd itself.
+        // Use Bitnami's directory only as a default, because another script in that image may run
+        // either Bitnami's script or etcd itself.
         environment.entry("ETCD_DATA_DIR".into()).or_insert(bitnami::DATA_DIR.into());
     }
     settings.user_id = match config.user.as_ref().and_then(|user| user.split(':').next()) {

@@ -41,7 +41,8 @@ pub(super) fn read(
     copy_etcd_flags(&values, settings);
     settings.values.insert(Flag::ListenClientUrls, listeners.join(","));
     if values.boolean(Flag::AutoMtls) {
-        // This flag of etcd also serves TLS without a configured certificate.
+        // Record this as etcd's `--auto-tls`, which also serves TLS without a configured
+        // certificate.
         settings.values.insert(Flag::AutoTls, true.to_string());
     }
     settings.has_temporary_data = values.is_temporary();
@@ -60,7 +61,7 @@ pub(super) fn rejected_flags(
     line: &EtcdCommandLine,
     dialect: FlagDialect,
 ) -> impl Iterator<Item = (&str, &str)> {
-    // `ekd run` and `ekd cluster` have other flags.
+    // Reject nothing after a subcommand, because `ekd run` and `ekd cluster` have other flags.
     let has_subcommand = matches!(line.0.first(), Some(Argument::Stray(_)));
     line.flags().filter(move |(name, value)| {
         let is_own = Flag::from_name(name).is_some_and(|flag| flag.support() == FlagSupport::Own);

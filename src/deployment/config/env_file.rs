@@ -20,7 +20,8 @@ pub(super) fn is_env_file(text: &str) -> bool {
 /// Adds the variables of a file whose reader is unknown.
 pub(super) fn read(text: &str, environment: &mut Environment) {
     for line in ASSIGNMENT.captures_iter(text) {
-        // A shell would expand a reference, but systemd and Docker would not.
+        // Treat a reference to a variable as unknown. A shell would expand it, but systemd and
+        // Docker would not.
         let value = match line[3].trim() {
             raw if raw.starts_with('\'') => raw.to_owned(),
             raw => expand(raw, |_, _| Some(UNKNOWN.to_owned())),

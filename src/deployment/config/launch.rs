@@ -74,7 +74,8 @@ impl Launch {
                 }
             }
         }
-        // A configuration file that cannot be parsed leaves the settings unknown.
+        // Ignore the error of a configuration file that cannot be parsed. The settings stay
+        // unknown.
         let _ = self.read(settings);
         settings.values.extend(guesses);
     }
@@ -83,7 +84,7 @@ impl Launch {
     fn read_own_image(&mut self, purpose: Purpose, settings: &mut MemberSettings) -> bool {
         let Some(image) = own_image(&self.environment) else { return false };
         let image = image.with_host_network(self.uses_host_network);
-        // The tag of the image is not a version of etcd.
+        // Forget the version, because the tag of the image is not a version of etcd.
         settings.version = None;
         settings.is_ekd = true;
         settings.working_directory.get_or_insert_with(|| OwnImage::WORKING_DIR.into());
@@ -101,12 +102,12 @@ impl Launch {
             self.environment.retain(|_, value| !value.is_empty());
             self.environment.retain(|variable, _| {
                 let flag = flag_name(variable);
-                let is_repeated = line.has(&flag);
-                if is_repeated {
+                let is_also_a_flag = line.has(&flag);
+                if is_also_a_flag {
                     let variable = variable.clone();
                     settings.rejections.push(RejectedSetting::Conflict { flag, variable });
                 }
-                !is_repeated
+                !is_also_a_flag
             });
             let reason = if self.has_all_variables {
                 "a setting is unknown or invalid"
@@ -142,9 +143,9 @@ impl Launch {
         }
         if let Some(file) = settings.path(Flag::ConfigFile).transpose() {
             let copy = if file.is_err() { copy_config_file(settings) } else { None };
-            // etcd then ignores all other flags and variables.
+            // Set the flags and variables aside, because etcd ignores them if it has a config file.
             let flags = std::mem::take(&mut settings.values);
-            // It checks these values later than the names of its flags.
+            // Keep only the obsolete values that etcd checks later than the names of its flags.
             settings.obsolete.retain(|it| {
                 ![Flag::Logger, Flag::DiscoveryFallback].map(Flag::name).contains(&&*it.name)
             });
@@ -248,7 +249,7 @@ pub(super) fn apply_yaml(document: &Value, settings: &mut MemberSettings) {
             settings.values.insert(flag, meant);
         }
     }
-    // `ekd` accepts more types than etcd.
+    // Check the types only for etcd, because `ekd` accepts more of them.
     if !settings.is_ekd {
         let mismatches = file_keys::mismatches(document);
         settings.rejections.extend(mismatches.into_iter().map(RejectedSetting::FileKey));
@@ -284,7 +285,7 @@ fn apply_flag(name: &str, value: &str, settings: &mut MemberSettings) {
         set_removed(name, SettingForm::Flag, value, settings);
     } else {
         let names = Flag::all().filter(|it| it.support() != FlagSupport::Own).map(Flag::name);
-        // The flag that was meant must not count as unset.
+        // Mark the settings as incomplete, so that the flag that was meant does not count as unset.
         settings.is_complete = false;
         let similar = closest(name, names);
         settings.rejections.push(RejectedSetting::Undefined { similar, flag: name.to_owned() });
@@ -306,7 +307,8 @@ fn set_removed(name: &str, source: SettingForm, value: &str, settings: &mut Memb
 }
 
 fn set(flag: Flag, source: SettingForm, value: &str, settings: &mut MemberSettings) {
-    // etcd 3.4 rejects an empty level, and only the command line passes one on.
+    // Treat an empty value as unset, except for `--log-level` on the command line. Only that form
+    // passes an empty level on, and etcd 3.4 rejects it.
     if value.is_empty() && (flag, source) != (Flag::LogLevel, SettingForm::Flag) {
         settings.values.remove(&flag);
         return;

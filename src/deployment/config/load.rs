@@ -71,7 +71,8 @@ pub(crate) fn load_process(pid: u32) -> Result<MemberSettings, Error> {
     let mut settings =
         MemberSettings { working_directory, process: Some(process), ..MemberSettings::default() };
     launch.apply(&mut settings)?;
-    // A config file replaces all other values, even if it cannot be read.
+    // Fail if no value is known. A config file replaces all other values, even if it cannot be
+    // read.
     if !settings.is_complete && settings.values.is_empty() {
         return Err(Error::UnknownSettings(pid));
     }
@@ -122,7 +123,7 @@ fn read(file: &Path, root: &NodeRoot) -> Result<MemberSettings, Error> {
 
 pub(super) fn read_text(file: &Path) -> io::Result<String> {
     let bytes = bounded::read_file(file, MAX_FILE_BYTES)?;
-    // A comment in another encoding does not disturb etcd.
+    // Replace invalid bytes, because etcd accepts a comment in another encoding.
     let text = decode_text(&bytes).unwrap_or_else(|| String::from_utf8_lossy(&bytes).into_owned());
     Ok(text.replace("\r\n", "\n"))
 }

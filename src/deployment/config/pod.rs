@@ -23,7 +23,8 @@ pub(super) fn read(manifest: &Manifest, settings: &mut MemberSettings) -> Launch
     settings.working_directory = container.working_dir.as_ref().map(PathBuf::from);
     settings.user_id = container.security_context.run_as_user.or(spec.security_context.run_as_user);
     settings.mounts = container.volume_mounts.iter().filter_map(|it| mount(it, spec)).collect();
-    // A second container could serve the probes.
+    // Use the probes only in a Pod with one container, because a second container could serve the
+    // probes.
     if spec.containers.len() + spec.init_containers.len() == 1 {
         let probes = [&container.startup_probe, &container.liveness_probe].into_iter();
         settings.probe_urls = probes.filter_map(|probe| probe_url(container, probe)).collect();
@@ -35,7 +36,7 @@ pub(super) fn read(manifest: &Manifest, settings: &mut MemberSettings) -> Launch
         environment.insert(variable.name.clone(), value);
     }
     let mut words: Vec<_> = container.words().map(|word| substitute(word, &environment)).collect();
-    // The image then supplies the program.
+    // If the command has only flags, the image supplies the program.
     if words.first().is_some_and(|word| word.starts_with('-')) {
         words.insert(0, "etcd".to_owned());
     }

@@ -75,7 +75,7 @@ pub(super) fn read(
     settings.user_id = if has_dynamic_user || user.is_some() && overrides_modes {
         None
     } else if prefixes(&line).contains(['+', '!']) {
-        // With these prefixes, systemd does not apply `User`.
+        // The service runs as root, because systemd does not apply `User` with these prefixes.
         Some(0)
     } else {
         user.as_ref().map_or(Some(0), |user| user_id(user, &root))
@@ -115,7 +115,7 @@ pub(super) fn read(
 fn drop_ins(file: &Path, name: &str, root: &NodeRoot) -> Result<Vec<PathBuf>, Error> {
     let name_d = format!("{name}.d");
     let mut directories = vec![file.with_file_name(&name_d)];
-    // This machine's drop-ins do not amend a unit that was copied from elsewhere.
+    // Read this machine's drop-ins only for an installed unit, and not for a copy from elsewhere.
     if find(name, root)
         .is_some_and(|installed| installed.canonicalize().ok() == file.canonicalize().ok())
     {
@@ -150,11 +150,11 @@ fn broken_continuation(file: &Path, text: &str) -> Option<String> {
 fn add_section(text: &str, service: &mut Service) {
     let lines: Vec<_> =
         text.lines().map(str::trim_start).filter(|line| !line.starts_with(['#', ';'])).collect();
-    let mut is_inside = false;
+    let mut is_in_service_section = false;
     for line in (lines.join("\n") + "\n").replace("\\\n", " ").lines() {
         if line.starts_with('[') {
-            is_inside = line.trim_end() == "[Service]";
-        } else if is_inside && let Some((key, value)) = line.split_once('=') {
+            is_in_service_section = line.trim_end() == "[Service]";
+        } else if is_in_service_section && let Some((key, value)) = line.split_once('=') {
             let values = service.entry(key.trim().to_owned()).or_default();
             match value.trim() {
                 "" => values.clear(),
@@ -204,7 +204,7 @@ fn command(line: &str, environment: &Environment, unset: &str) -> Vec<String> {
     let value = |name: &str| variable_value(name, environment, unset);
     let prefixes = prefixes(line);
     let mut words = split(&line[prefixes.len()..]);
-    // The second word is then the name of the process.
+    // With the prefix `@`, the second word is the name of the process and not an argument.
     if prefixes.contains('@') && words.len() > 1 {
         words.remove(1);
     }
@@ -297,7 +297,7 @@ fn groups(
     root: &NodeRoot,
 ) -> Option<BTreeMap<u32, bool>> {
     let named = format!("{} {more}", own.as_deref().unwrap_or_default());
-    // The IDs in a copy of a node may be those of another machine.
+    // Do not look the user up in a copy of a node, whose IDs may be those of another machine.
     if root.directory().is_some() || named.contains(UNKNOWN) {
         return None;
     }

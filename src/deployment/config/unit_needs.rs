@@ -48,7 +48,7 @@ pub(super) fn list(
     }
     let mut needs = Vec::new();
     let mut add = |key, name: &str, kind, may_appear: bool| {
-        // A `-` makes a path optional, and `~` depends on the user.
+        // Skip the paths with a prefix. A `-` makes a path optional, and `~` depends on the user.
         if !name.contains(UNKNOWN) && !name.starts_with(['-', '+', '~']) {
             let may_appear = may_appear || created.iter().any(|it| it.starts_with(name));
             needs.push(UnitNeed { key, name: name.to_owned(), kind, may_appear });

@@ -39,10 +39,12 @@ pub(super) fn etcd_arguments(
     command: &[String],
     environment: &mut Environment,
 ) -> Option<Vec<String>> {
-    let is_named =
+    let has_file_name =
         |path: &str, names: &[&str]| path.rsplit('/').next().is_some_and(|it| names.contains(&it));
     let mut words = match command {
-        [shell, option, script] if is_named(shell, &["sh", "bash"]) && option.ends_with('c') => {
+        [shell, option, script]
+            if has_file_name(shell, &["sh", "bash"]) && option.ends_with('c') =>
+        {
             let script = expand_script(script, environment);
             if script.trim().contains(['\n', ';', '|', '&', '<', '>', '#']) {
                 return None;
@@ -56,11 +58,11 @@ pub(super) fn etcd_arguments(
         let word = words.next()?;
         match word.split_once('=') {
             Some((name, value)) => _ = environment.insert(name.to_owned(), value.to_owned()),
-            None if is_named(&word, &["exec", "env"]) => {}
-            None if is_named(&word, &["ekd"]) && own_image(environment).is_some() => {
+            None if has_file_name(&word, &["exec", "env"]) => {}
+            None if has_file_name(&word, &["ekd"]) && own_image(environment).is_some() => {
                 return Some(words.collect());
             }
-            None => return is_named(&word, &["etcd"]).then(|| words.collect()),
+            None => return has_file_name(&word, &["etcd"]).then(|| words.collect()),
         }
     }
 }

@@ -30,7 +30,7 @@ pub(crate) fn load_workload(workload: &Workload) -> Result<MemberSettings, Error
         },
     }
     launch.apply(&mut settings)?;
-    // Without this list, the printed commands have a placeholder.
+    // Ignore a failure to list the peers. The printed commands then have a placeholder.
     let peers = peers(&service(workload.clone())).unwrap_or_default();
     settings.peers = peers.into_iter().map(|peer| peer.workload).collect();
     Ok(settings)
@@ -73,7 +73,8 @@ pub(crate) fn target_service(workload: Workload) -> EtcdService {
         let logged =
             FLAGS.into_iter().filter_map(|flag| Some((flag, start.flag_value(flag.name())?)));
         settings.values.extend(logged.chain([(Flag::Name, name)]));
-        // etcd 3.4 and ekd log only the advertised URLs.
+        // Derive a missing listen URL from the advertised one, which is all that etcd 3.4 and ekd
+        // log.
         let advertised = settings.urls(FLAGS[1]).first().map(Endpoint::of);
         if let Some((url, port)) = advertised.and_then(|url| url.port().map(|port| (url, port))) {
             let scheme = if url.tls { "https" } else { "http" };
@@ -109,14 +110,14 @@ fn describe(settings: &MemberSettings, workload: Workload) -> EtcdService {
         Some(url) => url.port(),
         None => declared_port(&workload),
     };
-    // The certificate is issued for the name that clients are told to use.
+    // Use the advertised name, because the certificate is issued for it.
     let server_name = match &advertised {
         Some(url) => url.name.clone(),
         None => cluster_name(&workload).unwrap_or("localhost".to_owned()),
     };
     let peer_urls = settings.urls(Flag::InitialAdvertisePeerUrls);
     let initial_urls = settings.initial_cluster().into_iter().map(|(_, url)| url);
-    // A setting that cannot be read may name other members.
+    // Do not assume a single member if the initial cluster is set but cannot be read.
     let is_list_unknown =
         settings.is_set(Flag::InitialCluster) && !settings.is_known(Flag::InitialCluster);
     EtcdService {
@@ -191,7 +192,7 @@ fn logged_identity(workload: &Workload) -> Option<WorkloadIdentity> {
     let urls = last_start?.urls.remove(Flag::AdvertiseClientUrls.name()).unwrap_or_default();
     Some(WorkloadIdentity {
         name: Some(name),
-        // The log reader replaces an overlong value with a placeholder.
+        // Skip a value without a scheme, which is the log reader's placeholder for an overlong URL.
         client_urls: urls.into_iter().filter(|url| url.scheme().is_some()).collect(),
         member_id: id.map(|id| id.0),
         cluster_id: cluster_id.map(|id| id.0),

@@ -82,7 +82,8 @@ impl Supervisor {
             (Some(name), _) => vec![name.to_owned()],
             (None, _) => self.select_all(&request.action).await,
         };
-        // One member that fails to start must not keep the others down.
+        // Continue after an error, so that one member that fails to start does not keep the others
+        // down.
         let mut outcome = Ok(());
         for name in &names {
             outcome = outcome.and(match &request.action {
@@ -117,7 +118,7 @@ impl Supervisor {
             let has_fault = |name: &&String| self.member(name).is_ok_and(|it| undoes(action, &it));
             return former.iter().rfind(has_fault).cloned().ok_or(Error::NoFormerLeader);
         }
-        // An election may be in progress.
+        // Wait for the cluster to settle, because an election may be in progress.
         let leader = Status::new(self, &self.settle().await?).leader.ok_or(Error::NoLeader)?;
         former.retain(|name| *name != leader);
         former.push(leader.clone());
@@ -180,7 +181,8 @@ impl Supervisor {
         let before = self.member(name).ok();
         let started = self.start_process(&mut member, &membership, &options.flags, directory).await;
         if let (Err(_), Some(before)) = (&started, before) {
-            // A plain `start` then brings the member back as it was.
+            // Restore the old program and directory, so that a plain `start` brings the member
+            // back.
             let current = self.member(name)?;
             self.store(&LocalMember { etcd: before.etcd, data_dir: before.data_dir, ..current });
         }
@@ -236,7 +238,8 @@ impl Supervisor {
 
     /// Takes on the member that `member add` has announced, if there is one.
     async fn adopt(&self, name: &str) -> Result<Option<LocalMember>, Error> {
-        // The name becomes part of two file names and of `--initial-cluster`.
+        // Allow only plain characters, because the name becomes part of two file names and of
+        // `--initial-cluster`.
         let is_plain = |byte: u8| byte.is_ascii_alphanumeric() || b"-_".contains(&byte);
         if name.is_empty() || name == "fixtures" || !name.bytes().all(is_plain) {
             return Err(Error::InvalidName(name.to_owned()));

@@ -57,7 +57,7 @@ impl ControlSocket {
     /// A second link, next to the socket, names the directory that the socket belongs to.
     pub(crate) fn bind(path: &Path, directory: &ClusterDirectory) -> Result<Self, Error> {
         let link = directory.root.join(LINK);
-        // A killed run leaves its link behind.
+        // Remove the link that a killed run left behind.
         if link.is_symlink() {
             fs::remove_file(&link).map_err(Error::at(&link))?;
         }
@@ -129,7 +129,8 @@ impl ControlConnection {
             Err(error) => return Err(Error::at(root)(error)),
         };
         let connection = Self::to_entry(socket.parent().unwrap_or(&socket))?;
-        // A copy of a cluster's directory still links to the original's socket.
+        // Compare the directories, because a copy of a cluster's directory still links to the
+        // original's socket.
         let is_same = |found: &Self| fs::canonicalize(root).is_ok_and(|root| root == found.root);
         connection.filter(is_same).ok_or_else(|| Error::NoClusterIn(root.to_owned()))
     }

@@ -178,7 +178,8 @@ impl ClusterDirectory {
         let cluster = InitialCluster::parse(&self.layout.initial_cluster())
             .map_err(|error| Error::Restore(Box::new(RestoreError::Cluster(error))))?;
         let token = flags::value(etcd_flags, "initial-cluster-token").unwrap_or("etcd-cluster");
-        // An interrupted load leaves files only here, where it is safe to delete them.
+        // Load into a staging directory, so that the files of an interrupted load are safe to
+        // delete.
         let staging = self.root.join(STAGING_DIRECTORY);
         for seat in &self.layout.members {
             let staged = staging.join(&seat.name);

@@ -76,7 +76,7 @@ pub(super) fn check_for_member(flags: &[String]) -> Result<(), Error> {
 /// Returns whether an inherited variable could configure a member or redirect its traffic.
 pub(crate) fn is_hidden_variable(name: &OsStr) -> bool {
     let name = name.to_string_lossy();
-    // etcd 3.4 does not start on arm64 without ETCD_UNSUPPORTED_ARCH.
+    // Keep ETCD_UNSUPPORTED_ARCH, because etcd 3.4 does not start on arm64 without it.
     name.starts_with("ETCD_") && name != "ETCD_UNSUPPORTED_ARCH"
         || name.to_ascii_lowercase().ends_with("_proxy")
         || name == "NOTIFY_SOCKET"

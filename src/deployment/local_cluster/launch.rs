@@ -181,7 +181,8 @@ async fn shut_down(supervisor: &Supervisor, cleanly: bool) {
             join_all(processes.map(|process| supervisor::stop(process, SHUTDOWN_GRACE))).await;
         }
     }
-    // A control command that is still running may start another process during a wait.
+    // List the processes again after each wait, because a control command that is still running may
+    // start another one.
     loop {
         let alive: Vec<_> =
             supervisor.members().iter().filter_map(LocalMember::alive).cloned().collect();

@@ -62,7 +62,8 @@ impl Process {
         command.stdin(Stdio::null()).stdout(stdout).stderr(stderr).process_group(0);
         let guard = watchdog.guard(&mut command);
         let prepare = || {
-            // This covers the case that the watchdog is killed together with this process.
+            // Ask the kernel to kill the member, in case the watchdog is killed together with this
+            // process.
             #[cfg(target_os = "linux")]
             rustix::process::set_parent_process_death_signal(Some(Signal::KILL))?;
             reset_inherited_state()
@@ -75,7 +76,7 @@ impl Process {
         let sender = state.clone();
         let follow = move || {
             let how = follow(Pid::from_child(&child), &sender);
-            // `--etcd` may name a script that runs etcd as its child.
+            // Kill the whole group, because `--etcd` may name a script that runs etcd as its child.
             guard.kill_group(pid);
             sender.send_replace(State::Ended(how));
         };
@@ -144,7 +145,8 @@ impl Process {
             State::Running | State::Paused => "is still running".to_owned(),
         };
         let log = self.read_log();
-        // A removed member exits with 0, and may name the cause only in a line about a lost peer.
+        // Search the log for a removal. A removed member exits with 0, and may name the cause only
+        // in a line about a lost peer.
         if how == "exited with status 0" && log.as_ref().is_ok_and(|log| log.contains(REMOVED)) {
             return Error::Removed(name.to_owned());
         }
@@ -183,7 +185,7 @@ fn follow(pid: Pid, state: &watch::Sender<State>) -> String {
 
 /// Runs in a child before `exec`, and undoes the settings of `ekd` that the child would inherit.
 pub(crate) fn reset_inherited_state() -> io::Result<()> {
-    // The allocator disabled huge pages.
+    // Enable huge pages again, which this process's allocator has disabled.
     #[cfg(target_os = "linux")]
     let _ = rustix::thread::disable_transparent_huge_pages(false);
     // Unblocking the signals in the parent instead would let one kill it and orphan the child.

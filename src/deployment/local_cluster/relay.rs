@@ -91,7 +91,8 @@ struct Link {
 
 impl Link {
     async fn forward(&mut self, request: Request<Incoming>) -> Result<Response<Body>, BoxError> {
-        // etcd's health probes have no header, but share connections with requests that do.
+        // Remember the sender of the connection. etcd's health probes have no header, but share
+        // connections with requests that do.
         self.gate.sender = sender(&request).or(self.gate.sender);
         let limit = if sender(&request).is_some() { Duration::MAX } else { ANONYMOUS_HOLD };
         let port = timeout(limit, self.gate.clone().open()).await?;
@@ -136,11 +137,11 @@ pub(super) async fn serve(
     let gate = Gate { routes, destination: destination.into(), sender: None };
     loop {
         let Ok((stream, _)) = listener.accept().await else {
-            // The process may be out of file descriptors.
+            // Pause and retry, because the process may be out of file descriptors.
             tokio::time::sleep(Duration::from_millis(50)).await;
             continue;
         };
-        // Without this option the relay only adds latency.
+        // Ignore a failure, which only adds latency.
         let _ = stream.set_nodelay(true);
         let link = Arc::new(Mutex::new(Link { gate: gate.clone(), upstream: None }));
         // An error closes the connection, which is what a peer sees of a member that is down.

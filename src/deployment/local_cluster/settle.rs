@@ -23,8 +23,9 @@ impl Observation {
     /// Returns the voters that this member can exchange messages with, including itself.
     fn reachable_voters<'a>(&self, all: &'a [Self]) -> Vec<&'a Self> {
         let is_reachable = |other: &&Self| {
+            let is_cut_off = other.name != self.name && (self.isolated || other.isolated);
             other.membership.cluster_id == self.membership.cluster_id
-                && (other.name == self.name || !self.isolated && !other.isolated)
+                && !is_cut_off
                 && self.membership.voters().any(|id| id == other.metrics.id)
         };
         all.iter().filter(is_reachable).collect()

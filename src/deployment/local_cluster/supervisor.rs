@@ -250,11 +250,11 @@ impl Supervisor {
 
 /// Fails if the member's data is too new for its etcd.
 fn check_version(member: &LocalMember, flags: &[String]) -> Result<(), Error> {
-    // With this flag, etcd 3.4 joins a cluster of version 3.5.
+    // Skip the check, because with this flag etcd 3.4 joins a cluster of version 3.5.
     if flags::is_given(flags, "next-cluster-version-compatible") {
         return Ok(());
     }
-    // etcd reports a damaged database itself, and a new member has none.
+    // Pass if the database cannot be read. etcd reports damage itself, and a new member has none.
     Facts::of_path(&member.data_dir)
         .map_or(Ok(()), |facts| facts.check(&member.data_dir, &member.etcd))
 }

@@ -124,7 +124,7 @@ impl Guard {
     /// Kills what is left in the process group of `pid`, which has exited.
     pub(crate) fn kill_group(self, pid: u32) {
         if let Some(pid) = Pid::from_raw(pid.cast_signed()) {
-            // The group is usually empty.
+            // Ignore the error, because the group is usually empty.
             let _ = kill_process_group(pid, Signal::KILL);
         }
     }

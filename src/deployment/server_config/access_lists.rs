@@ -25,14 +25,16 @@ const NAME_PARTS: [(&str, Flag); 4] = [
 
 /// Whether `applied` could admit a client that the `ignored` entries of `flag` would reject.
 pub(crate) fn is_lost(applied: &FlagValues, flag: Flag, ignored: &[impl AsRef<str>]) -> bool {
-    let has = |entry: &str| ignored.iter().any(|each| each.as_ref() == entry);
-    if ignored.is_empty() || matches!(flag, Flag::Cors | Flag::HostWhitelist) && has("*") {
+    let is_ignored = |entry: &str| ignored.iter().any(|each| each.as_ref() == entry);
+    let allows_all = matches!(flag, Flag::Cors | Flag::HostWhitelist) && is_ignored("*");
+    if ignored.is_empty() || allows_all {
         return false;
     }
     let entries = applied.list(flag);
-    // A shorter allow-list is stricter, but every revocation list must be read.
+    // An applied subset of an allow-list is stricter, so one entry is enough. Revocation lists
+    // must all be applied.
     let required = if flag == Flag::ClientCrlFile { ignored.len() } else { 1 };
-    entries.len() < required || !entries.iter().all(|entry| has(entry))
+    entries.len() < required || entries.iter().any(|entry| !is_ignored(entry))
 }
 
 /// Like [`is_lost`], for the comma-separated value of a flag or a variable.

@@ -177,7 +177,7 @@ pub(crate) fn parse(name: &str, text: &str, dialect: FlagDialect) -> Result<Flag
     {
         let key = key.as_deref().unwrap_or("a key");
         let mut first = Reader { name, ..Reader::default() };
-        // An invalid value that was replaced is not an error.
+        // Ignore errors, because an invalid value does not matter if a later one replaces it.
         let _ = first.section("", &yaml(text, DuplicateKeyPolicy::FirstWins).unwrap_or_default());
         let is_discarded = |&list: &Flag| is_lost(&values, list, &first.values.list(list));
         if let Some(list) = ACCESS_LISTS.into_iter().find(is_discarded) {
@@ -193,7 +193,7 @@ pub(crate) fn parse(name: &str, text: &str, dialect: FlagDialect) -> Result<Flag
             values.warn(format!("{name}: {key} is repeated; only its last value applies"));
         }
     }
-    // etcd requires this flag on the command line, but not in a file.
+    // Mark the flag as set, because etcd requires this flag on the command line, but not in a file.
     if values.is_set(Flag::ListenClientUrls) && !values.is_set(Flag::AdvertiseClientUrls) {
         values.put(Flag::AdvertiseClientUrls, "");
     }
@@ -312,7 +312,7 @@ impl Reader<'_> {
         };
         let mismatch = || format!("{source} must be {}, found {value}", expected(kind));
         let text = flag_text(kind, value).ok_or_else(mismatch)?;
-        // An empty value leaves the default.
+        // Keep the default if the value is empty.
         if text.is_empty() {
             return Ok(());
         }
@@ -363,7 +363,8 @@ fn suggest(key: &str) -> Option<String> {
         return closest(key, flags.chain(nested.map(|(section, _)| section))).map(str::to_owned);
     };
     let siblings = nested.filter(|(own, _)| own.eq_ignore_ascii_case(section)).map(|(_, key)| key);
-    // `ca-file` stands for `trusted-ca-file`, although `cert-file` is closer.
+    // Prefer a key that ends with the given one: `ca-file` stands for `trusted-ca-file`, although
+    // `cert-file` is closer.
     let extends = |name: &&str| *name == key || name.ends_with(&format!("-{key}"));
     let own_key = Flag::from_name(key).and_then(nested_key);
     if let Some(name) = own_key.or_else(|| siblings.clone().find(extends)) {

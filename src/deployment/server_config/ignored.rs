@@ -36,7 +36,7 @@ pub(crate) struct IgnoredSetting {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) enum IgnoredHarm {
     Always,
-    /// The server would create a store.
+    /// Only if the server would create a new store.
     NewStore,
     /// The server would create a store, or this directory has the one that the user means.
     OtherDirectory(PathBuf),

@@ -105,7 +105,10 @@ fn history(name: &str) -> Option<(i64, Legacy)> {
         }
         _ => {
             let flag = Flag::from_name(name.strip_prefix("experimental-")?)?;
-            GRADUATED.contains(&flag).then_some((7, Renamed(flag)))?
+            if !GRADUATED.contains(&flag) {
+                return None;
+            }
+            (7, Renamed(flag))
         }
     })
 }
@@ -177,7 +180,8 @@ impl Legacy {
             Self::Renamed(flag) if values.is_set(flag) => {
                 values.warn(format!("{source} is ignored because --{flag} is also set"));
             }
-            // These can fail the start, which a variable or a key that etcd 3.7 ignores must not do.
+            // Apply these only from a flag. They can fail the start, which a variable or a key that
+            // etcd 3.7 ignores must not do.
             Self::Renamed(flag @ (Flag::MemoryMlock | Flag::LogOutputs))
                 if !source.starts_with("--") =>
             {
@@ -189,7 +193,7 @@ impl Legacy {
             }
             Self::Gate(gate) => {
                 let gate = format!("{gate}={}", enabled()?);
-                // The last mention of a gate wins.
+                // Put this gate first, so that a later mention in `--feature-gates` overrides it.
                 values.put(
                     Flag::FeatureGates,
                     &format!("{gate},{}", values.text(Flag::FeatureGates)),

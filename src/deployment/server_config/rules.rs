@@ -129,7 +129,7 @@ pub(crate) fn retention(values: &FlagValues) -> Result<Option<CompactionRetentio
     let mode = values.text(Flag::AutoCompactionMode);
     let text = values.text(Flag::AutoCompactionRetention);
     let number: Option<i64> = text.parse().ok().filter(|number| *number >= 0);
-    // etcd would overflow here.
+    // Saturate where etcd would overflow.
     let hours = |hours: i64| hours.saturating_mul(3_600_000_000_000);
     let kept = match (mode, number) {
         ("periodic", Some(number)) => hours(number),

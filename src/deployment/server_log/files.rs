@@ -102,13 +102,13 @@ impl LogReader {
                 files.push(path.clone());
             }
         }
-        // The kubelet links to each log from a second directory.
+        // Read each file once, because the kubelet links to each log from a second directory.
         let mut seen = BTreeSet::new();
         files.retain(|file| {
             fs::metadata(file)
                 .map_or(true, |metadata| seen.insert((metadata.dev(), metadata.ino())))
         });
-        // The report cites the first copy of a record, whatever the order of the arguments.
+        // Sort, so that the report cites the same copy of a record for any order of the arguments.
         files.sort();
         let total = files.iter().flat_map(fs::metadata).map(|metadata| metadata.len()).sum();
         let mut done = 0;
@@ -237,7 +237,7 @@ impl LogReader {
             notes.push(format!("skipped {} of over 1 MiB", count(lines, "line")));
         }
         if self.collector.lines.etcd == 0 {
-            // This fails, and says what the input is instead.
+            // Call `finish` for its error, which says what the input is instead.
             self.finish()?;
         }
         Ok(requests.finish(notes))

@@ -278,7 +278,7 @@ pub(crate) enum EventKind {
     ForcedNewCluster,
     Election,
     Handover,
-    /// A leader whose log would be needed to tell an election from a handover.
+    /// A new leader whose log is missing, so the change is either an election or a handover.
     Leader,
     Added,
     AddedLearner,

@@ -172,7 +172,8 @@ impl ServerNode {
         let is_held = state.lessor.hold(lease, Instant::now());
         let checked = self.query(move |applier| -> Result<(), Refused> {
             let mut checked = Ok(());
-            // An earlier keepalive of the same burst may have checked the keys meanwhile.
+            // Check the approval again, because an earlier keepalive of the same burst may have
+            // checked the keys meanwhile.
             if !state.auth.renewals.is_approved(lease, &identity)
                 && let Some(found) = applier.writer().leases().get(lease)
             {

@@ -41,7 +41,7 @@ impl SharedAuth {
         let account = before.user(user).map_err(|_| texts::AUTH_FAILED)?;
         let hash = account.password_hash().ok_or(AuthError::NoPassword)?;
         let matches = self.passwords.verify(password, hash.clone(), deadline).await?;
-        // The state may have changed while bcrypt ran.
+        // Read the state again, because it may have changed while bcrypt ran.
         let after = self.state();
         if !after.enabled() {
             return Err(texts::AUTH_NOT_ENABLED);
@@ -79,7 +79,7 @@ impl Tokens {
                 Ok(token)
             }
             TokenProvider::Jwt(jwt) => {
-                // An RSA signature takes milliseconds.
+                // Sign on a blocking thread, because an RSA signature takes milliseconds.
                 let jwt = Arc::clone(jwt);
                 let signed = tokio::task::spawn_blocking(move || jwt.sign(&identity, unix_time()));
                 signed.await.map_err(|_| texts::STOPPED)?

@@ -20,7 +20,7 @@ const QUEUE_SLOTS: usize = 32_768;
 /// In a long queue, every hash would otherwise start just before its client gives up.
 const DEADLINE_MARGIN: Duration = Duration::from_millis(500);
 
-/// Each step in cost doubles the work, so fewer unusually slow hashes may wait.
+/// Returns how many places in the queue a hash takes. Each step in cost doubles the work.
 fn slots(cost: u32) -> u32 {
     1 << (cost.clamp(12, 18) - 12)
 }

@@ -28,7 +28,7 @@ impl DataOptions {
         storage: Arc<dyn Storage>,
         mut options: ServerOptions,
     ) -> Result<Self, from_backup::Error> {
-        // A backup may come from a cluster with several members.
+        // Force a new cluster, because a backup may come from a cluster with several members.
         options.force_new_cluster = true;
         options.keeps_uncommitted = true;
         options.is_copy = true;

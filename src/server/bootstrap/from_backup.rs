@@ -81,13 +81,14 @@ pub(super) fn copy_backup(
 ) -> Result<(), Error> {
     let path = input.path();
     let temporary = disk::parent_of(&options.data_dir);
-    // The lock stops a server, but not `cp`.
+    // Detect a change during the restore, because the lock stops a server, but not `cp`.
     let version = || path.metadata().ok().map(|it| (it.len(), it.mtime(), it.mtime_nsec()));
     let before = version();
     let has_own_wal = path.is_dir() && input.wal_dir().is_none();
     let source = check_backup(input, temporary, !has_own_wal)?;
     if has_own_wal {
-        // The user may have named either the data directory or its `member` directory.
+        // Derive the directory from the database file, because the user may have named either the
+        // data directory or its `member` directory.
         let member = source.database_file().ancestors().nth(2).unwrap_or(path);
         return copy_directory(member, &options.data_dir.join(layout::MEMBER));
     }
@@ -133,7 +134,8 @@ pub(super) fn copy_directory(from: &Path, to: &Path) -> Result<(), Error> {
         if metadata.is_dir() {
             copy_directory(&path, &target)?;
         } else if metadata.is_file() {
-            // The kernel copies faster, but would fill the holes and the unused space of a WAL.
+            // Let the kernel copy only a dense database. It is faster, but would fill the holes and
+            // the unused space of a WAL.
             let is_dense =
                 path.ends_with(layout::DATABASE_NAME) && metadata.blocks() * 512 >= metadata.len();
             let copied = if is_dense {

@@ -77,7 +77,7 @@ fn database_directory(data_dir: &Path) -> PathBuf {
 fn is_gone(found: io::Result<Metadata>, is_own: impl Fn(&Metadata) -> bool) -> bool {
     match found {
         Ok(found) => !is_own(&found),
-        // Any other error, such as a denied permission, can pass.
+        // Do not count other errors, such as a denied permission, because they can be temporary.
         Err(error) => matches!(error.kind(), ErrorKind::NotFound | ErrorKind::NotADirectory),
     }
 }

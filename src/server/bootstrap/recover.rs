@@ -475,7 +475,8 @@ impl Recovery<'_> {
             return Err(DirectoryRefused::Changed { wal, last: to, found: reached }.into());
         }
         if to == 0 && forced.is_empty() {
-            // The directory's creation was interrupted before its first entry.
+            // Write the first entry now, because the directory's creation was interrupted before
+            // it.
             let mut member = create::Identity::new(&options.new).member;
             member.id = metadata.node_id;
             create::write_first_entry(&mut log, &mut applier, member, release)?;

@@ -57,7 +57,7 @@ fn validate_target(
 ) -> Result<Version, DowngradeRefused> {
     let target = parse(text).ok_or(DowngradeRefused::Format)?;
     let current = cluster.version().ok_or(DowngradeRefused::NoVersion)?;
-    // The WAL format of 3.4 has no downgrade entry.
+    // Refuse on 3.4, whose WAL format has no downgrade entry.
     let supported = release >= Release::V3_5;
     if !supported || (target.major, target.minor + 1) != (current.major, current.minor) {
         return Err(DowngradeRefused::Target);
@@ -92,7 +92,7 @@ impl ServerNode {
         let linearizable = self.linearizable().await;
         let state = self.cluster_state();
         let change = match (&action, linearizable) {
-            // etcd only logs a failure to cancel.
+            // As in etcd, only log a failure to cancel.
             (DowngradeChange::Cancel, Err(error)) => {
                 tracing::warn!(%error, "failed to cancel downgrade");
                 None

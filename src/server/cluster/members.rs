@@ -189,13 +189,14 @@ impl AppliedCluster {
                 Ok(Conf { id, kind, node, member: Some(member), promote: false })
             }
             MemberRequest::Remove(node) => {
-                let voter = self.member(*node).is_none_or(|member| !member.is_learner);
+                let is_learner = self.member(*node).is_some_and(|member| member.is_learner);
                 let left = || self.voters().filter(|member| member.id != *node);
                 let count = left().count();
                 let running = left().filter(|member| started(member)).count();
                 // Removing the last voter is rejected even without the strict check. etcd allows
                 // it, and then crashes at every start.
-                if voter && (count == 0 || rules.strict && running < quorum(count)) {
+                let loses_quorum = count == 0 || (rules.strict && running < quorum(count));
+                if !is_learner && loses_quorum {
                     return Err(MembershipRefused::NotEnoughStarted);
                 }
                 let kind = ConfChangeType::RemoveNode;

@@ -27,7 +27,7 @@ pub(super) const NOT_LEADER: Refused = Refused::new(Code::Unknown, "election: no
 pub(super) fn front(name: &[u8]) -> RangeRequest {
     RangeRequest {
         key: [name, b"/"].concat().into(),
-        // `0` is the byte after `/`.
+        // End the range after the prefix: `0` is the byte after `/`.
         range_end: [name, b"0"].concat().into(),
         sort_target: SortTarget::Create.into(),
         sort_order: SortOrder::Ascend.into(),

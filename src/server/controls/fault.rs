@@ -9,7 +9,7 @@ use crate::server::net::routes::table;
 
 static ERRORS: [(&str, Refused); 17] = [
     ("no-leader", texts::NO_LEADER),
-    // Users look for the name of the gRPC code.
+    // Offer this alias, because users look for the name of the gRPC code.
     ("unavailable", texts::NO_LEADER),
     ("leader-changed", texts::LEADER_CHANGED),
     ("timeout", texts::TIMEOUT),

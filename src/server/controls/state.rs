@@ -88,7 +88,8 @@ impl Controls {
         for batch in expired.chunks(MAX_EXPIRED_PER_SCAN) {
             for revoked in join_all(batch.iter().map(|id| node.revoke_expired(*id, sink))).await {
                 match revoked {
-                    // A client or the expiry task may have revoked it first.
+                    // Accept a missing lease, because a client or the expiry task may have revoked
+                    // it first.
                     Ok(()) | Err(Unanswered::Refused(ApplyRefusal::LeaseNotFound)) => {}
                     Err(error) => return Err(error.into()),
                 }

@@ -96,7 +96,8 @@ impl Server {
     }
 
     fn restart_with(&self, restart: Restart) -> Result<(), Error> {
-        // As in `stop`, a client on the blocked thread could not use a grace period.
+        // Give no grace period, as in `stop`, because a client on the blocked thread could not use
+        // it.
         if block_on(self.supervisor().restart(restart, Duration::ZERO))? {
             return Ok(());
         }

@@ -70,7 +70,7 @@ impl JsonReader {
             return Err(too_large(self.limit));
         }
         if self.buffer.is_empty() {
-            // An idle stream must not keep the memory of its last message.
+            // Free the buffer, so that an idle stream does not keep the memory of its last message.
             self.buffer = BytesMut::new();
             self.reservation.resize(0)?;
         }

@@ -31,7 +31,7 @@ pub(super) fn append(
         Kind::Enum(values) => {
             let number = match string(token).map(|name| values.get_value_by_name(&name)) {
                 Some(Some(value)) => value.number(),
-                // etcd ignores an unknown name, as it ignores an unknown field.
+                // As in etcd, ignore an unknown name like an unknown field.
                 Some(None) => return Ok(()),
                 None => integer(token).ok_or("enum")?,
             };
@@ -63,7 +63,7 @@ fn bytes(token: &str) -> Option<Vec<u8>> {
     static URL_SAFE: GeneralPurpose = GeneralPurpose::new(&alphabet::URL_SAFE, CONFIG);
 
     let mut text = string(token)?;
-    // Only a string with escapes can contain a line break.
+    // Remove line breaks, which only a string with escapes can contain.
     if let Cow::Owned(text) = &mut text {
         text.retain(|c| !matches!(c, '\r' | '\n'));
     }

@@ -78,7 +78,7 @@ impl Compactor {
                 }
                 let interval = self.interval();
                 self.next_sample = now + interval;
-                // etcd reads the oldest sample before it adds the new one.
+                // As in etcd, read the oldest sample before adding the new one.
                 let oldest = self.samples.front().copied();
                 let max_samples = kept.as_nanos().checked_div(interval.as_nanos()).unwrap_or(0) + 1;
                 let max_samples = usize::try_from(max_samples).unwrap_or(usize::MAX);
@@ -107,7 +107,7 @@ impl Compactor {
         if let CompactionRetention::Time(kept) = self.retention {
             let wait = if compacted { kept.min(HOUR) } else { self.interval() };
             self.next_compaction = now + wait;
-            // etcd also restarts its sampling timer after a compaction.
+            // As in etcd, restart the sampling timer after a compaction.
             self.next_sample = now + self.interval();
         }
     }

@@ -129,7 +129,7 @@ fn cluster(text: &mut Text, node: &ServerNode, sums: &Totals) {
         "Database size in bytes at which writes are rejected.",
         quota,
     );
-    // These events need a second member, but dashboards expect the series.
+    // Export zeros. These events need a second member, but dashboards expect the series.
     for (name, help) in [
         ("etcd_server_learner_promote_successes", "Learners promoted to voters. Always 0."),
         ("etcd_server_heartbeat_send_failures_total", "Late Raft heartbeats. Always 0."),

@@ -18,7 +18,8 @@ pub(super) fn allowed_origin(origins: &[String], headers: &HeaderMap) -> Option<
     if origins.iter().any(|listed| listed == "*") {
         return Some(HeaderValue::from_static("*"));
     }
-    // etcd's `--cors` requires a port, and a browser leaves out the default one.
+    // Also try the origin with its default port. etcd's `--cors` requires a port, and a browser
+    // leaves out the default one.
     let is_listed = |origin: &&HeaderValue| {
         let Ok(origin) = origin.to_str() else { return false };
         let port = if origin.starts_with("https:") { ":443" } else { ":80" };

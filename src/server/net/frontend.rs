@@ -110,7 +110,8 @@ impl Connection {
     /// Applies the host whitelist and CORS.
     async fn check_and_route(&self, request: Request<Incoming>) -> Response<ResponseBody> {
         let rules = &self.frontend.served.state.rules;
-        // With TLS, the client verifies the server's certificate, which prevents DNS rebinding.
+        // Check the host only without TLS. With TLS, the client verifies the server's certificate,
+        // which prevents DNS rebinding.
         if !self.peer.tls && !access::host_allowed(&rules.hosts, request.headers()) {
             return access::misdirected(request.headers());
         }
@@ -156,7 +157,8 @@ impl Connection {
             (None, _) => {
                 let path = request.uri().path();
                 let peer = self.peer.address;
-                // These calls come from a client of an API that is not served, such as `/v3alpha`.
+                // Log these calls, because they come from a client of an API that is not served,
+                // such as `/v3alpha`.
                 if path.starts_with("/v2") || path.starts_with("/v3") {
                     let error = &Refused::new(Code::NotFound, "this API is not served");
                     served.table.log_rejected(&Rejected { path, peer, via_gateway: false, error });

@@ -54,7 +54,7 @@ impl AsyncWrite for ShortQueue {
         let count = ready!(Pin::new(&mut self.stream).poll_write_vectored(cx, bufs))?;
         let limit = self.rate.record(Instant::now(), count);
         if std::mem::replace(&mut self.limit, limit) != limit {
-            // Some sandboxes lack this option, and it only shortens delays.
+            // Ignore a failure. Some sandboxes lack this option, and it only shortens delays.
             let limit = u32::try_from(limit).unwrap_or(u32::MAX);
             let _ = SockRef::from(&self.stream).set_tcp_notsent_lowat(limit);
         }

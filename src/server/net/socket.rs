@@ -141,9 +141,9 @@ impl BoundSocket {
 
 /// Binds a TCP socket. As in Go, a wildcard address accepts both IPv4 and IPv6 if possible.
 pub(super) fn bind_tcp(address: SocketAddr, reuse_port: bool) -> Result<TcpListener, Errno> {
-    let all = IpAddr::V6(Ipv6Addr::UNSPECIFIED);
+    let wildcard = IpAddr::V6(Ipv6Addr::UNSPECIFIED);
     if address.ip().is_unspecified() {
-        match bind_exact(SocketAddr::new(all, address.port()), reuse_port) {
+        match bind_exact(SocketAddr::new(wildcard, address.port()), reuse_port) {
             Err(Errno::AFNOSUPPORT | Errno::ADDRNOTAVAIL) if address.is_ipv4() => {}
             bound => return bound,
         }
@@ -189,7 +189,7 @@ fn remove_stale_socket(path: &Path) -> io::Result<()> {
             let text = "the path exists and is not a socket; remove it or choose another path";
             return Err(io::Error::new(io::ErrorKind::AlreadyExists, text));
         }
-        // `bind` reports any error other than a missing file.
+        // Leave any error other than a missing file for `bind` to report.
         Err(_) => return Ok(()),
     }
     let probe = stream_socket(AddressFamily::UNIX)?;
@@ -217,7 +217,8 @@ impl Listener {
         match self {
             Self::Tcp(listener) => {
                 let (stream, mut peer) = listener.accept().await?;
-                // A dual-stack socket reports an IPv4 client as an IPv4-mapped address.
+                // Convert the IPv4-mapped address that a dual-stack socket reports for an IPv4
+                // client.
                 peer.set_ip(peer.ip().to_canonical());
                 Ok(Stream::Tcp(stream.into_std()?, peer))
             }

@@ -55,7 +55,8 @@ impl Prefetcher {
         // `serializable` does not affect the result, so clear it before matching a prediction.
         request.serializable = false;
         let expected = self.take(&request);
-        // The revision may have been compacted since the page was prefetched.
+        // Check the revision again, because it may have been compacted since the page was
+        // prefetched.
         view.at(request.revision)?;
         let prefetch = expected.is_some();
         let read = match expected.and_then(|expected| expected.page) {
@@ -127,7 +128,7 @@ async fn read(
     let view = node.view();
     let page = tokio::select! {
         page = Page::read(&view, &request, size + size / 8) => page,
-        // The prediction was evicted, or its client has gone.
+        // Stop if the prediction was evicted, or its client has gone.
         () = sender.closed() => return,
     };
     drop((view, node));

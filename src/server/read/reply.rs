@@ -99,7 +99,8 @@ impl Sink for RangeReply {
         if self.encoded.len() >= self.max_buffered {
             self.defers = true;
         }
-        // A record without its value is little larger than the note that would defer it.
+        // Defer only full records. A record without its value is little larger than the note that
+        // would defer it.
         if !self.defers || projection != Projection::Full {
             return self.encoded.record(row, record, projection);
         }

@@ -234,7 +234,7 @@ impl<'q> Scan<'q> {
         };
         if self.emitted == 0 && !self.filters {
             let remaining = self.counted().min(self.limit).saturating_sub(emitted as u64);
-            // Each record also has a tag and a length.
+            // Add 8 bytes per record for its tag and length.
             sink.reserve((remaining as usize).saturating_mul(bytes / emitted + 8));
         }
         self.emitted += emitted as u64;

@@ -67,7 +67,8 @@ pub(super) fn request(
 
 fn auth(node: &ServerNode, method: &str, mut request: Request<'_>) {
     match method {
-        // An unknown name may be a password typed into the wrong field.
+        // Log only a known name, because an unknown one may be a password typed into the wrong
+        // field.
         "Authenticate" => request.show(|words, it: pb::AuthenticateRequest| {
             match node.auth().state().user(&it.name) {
                 Ok(_) => words.name("user", &it.name),

@@ -75,7 +75,8 @@ impl RequestEntry<'_> {
     /// Returns the error's message, unless it may quote a value or a token.
     pub(crate) fn error_text(&self) -> Option<String> {
         let Refused { code, text } = self.error.filter(|error| !error.text.is_empty())?;
-        // The errors for malformed JSON and headers have these codes, and quote their input.
+        // Hide the text of the errors for malformed JSON and headers, because they quote their
+        // input.
         let is_composed = matches!(text, std::borrow::Cow::Owned(_));
         if is_composed && matches!(code, Code::InvalidArgument | Code::Internal) {
             return Some("malformed request".to_owned());

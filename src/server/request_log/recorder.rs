@@ -56,7 +56,7 @@ impl CallLog for CallRecorder {
     }
 
     fn rejected(&self, call: &Rejected<'_>) {
-        // The whole path is the useful part of a call to an unknown method.
+        // Log the whole path of a call to an unknown method.
         let is_unknown = matches!(call.error.code, Code::Unimplemented | Code::NotFound);
         let is_rpc = !is_unknown && !call.path.starts_with("/v3/");
         let method = if is_rpc { method_name(call.path) } else { call.path };

@@ -217,7 +217,7 @@ impl Hub {
         group.revisions = 0;
         let mut last: Option<Events> = None;
         for slot in std::mem::take(&mut group.touched) {
-            // The watcher may have been canceled, and its slot reused.
+            // Skip a watcher that was canceled. Its slot may be empty or reused.
             let Some(watcher) = self.watchers[slot as usize].as_mut() else { continue };
             if watcher.state != State::Group(group_id) {
                 continue;

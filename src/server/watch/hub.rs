@@ -172,9 +172,9 @@ impl Hub {
 
     /// Closes a stream and removes its watchers.
     pub(crate) fn close(&mut self, stream: StreamId) {
-        let Some(open) = self.streams[stream.0 as usize].as_mut() else { return };
-        let slots: Vec<u32> = open.ids.values().copied().collect();
-        self.counts.pending -= open.queue.clear(&self.budget);
+        let Some(stream_state) = self.streams[stream.0 as usize].as_mut() else { return };
+        let slots: Vec<u32> = stream_state.ids.values().copied().collect();
+        self.counts.pending -= stream_state.queue.clear(&self.budget);
         for slot in slots {
             self.remove(slot);
         }
@@ -203,7 +203,7 @@ impl Hub {
                 let id = watcher.id;
                 let keys = watcher.keys.clone();
                 let from = watcher.from;
-                // The confirmation must precede the watcher's first event.
+                // Confirm now, because the confirmation must precede the first event.
                 self.reply(stream.0, id, current, Payload::Created);
                 if from > current {
                     let index = self.synced.insert(&keys, slot);
@@ -247,16 +247,16 @@ impl Hub {
             mvcc::End::Before(end) if end <= start => return Err("mvcc: watcher range is empty"),
             mvcc::End::Before(end) => End::To(Some(Rc::from(end))),
         };
-        let open = self.streams[stream as usize].as_mut().expect("the stream is open");
+        let stream_state = self.streams[stream as usize].as_mut().expect("the stream is open");
         let id = match request.watch_id {
             0 => {
-                while open.ids.contains_key(&open.next_id) {
-                    open.next_id += 1;
+                while stream_state.ids.contains_key(&stream_state.next_id) {
+                    stream_state.next_id += 1;
                 }
-                open.next_id += 1;
-                open.next_id - 1
+                stream_state.next_id += 1;
+                stream_state.next_id - 1
             }
-            id if open.ids.contains_key(&id) => {
+            id if stream_state.ids.contains_key(&id) => {
                 return Err("mvcc: duplicate watch ID provided on the WatchStream");
             }
             id => id,
@@ -289,7 +289,7 @@ impl Hub {
                 (self.watchers.len() - 1) as u32
             }
         };
-        open.ids.insert(id, slot);
+        stream_state.ids.insert(id, slot);
         self.counts.watchers += 1;
         Ok(slot)
     }
@@ -309,28 +309,28 @@ impl Hub {
     pub(crate) fn progress(&mut self, stream: StreamId, view: &StoreView) {
         let revision = self.revision;
         let progress_revision = view.revision();
-        let open = self.stream_mut(stream.0);
-        if revision >= progress_revision && open.progress_requests == 0 {
+        let stream_state = self.stream_mut(stream.0);
+        if revision >= progress_revision && stream_state.progress_requests == 0 {
             self.send_progress(stream.0);
             return;
         }
-        if open.progress_requests == 0 {
+        if stream_state.progress_requests == 0 {
             self.awaiting_progress.push(stream.0);
         }
-        let open = self.stream_mut(stream.0);
-        open.progress_requests = open.progress_requests.saturating_add(1);
-        open.progress_revision = progress_revision;
+        let stream_state = self.stream_mut(stream.0);
+        stream_state.progress_requests = stream_state.progress_requests.saturating_add(1);
+        stream_state.progress_revision = progress_revision;
     }
 
     fn send_progress(&mut self, stream: u32) {
-        let open = self.stream(stream);
+        let stream_state = self.stream(stream);
         let is_current = |slot: &u32| {
             let watcher = self.watcher(*slot);
             watcher.is_at(self.revision)
         };
-        if open.ids.is_empty()
-            || !open.ids.values().all(is_current)
-            || !open.queue.has_room(&self.budget)
+        if stream_state.ids.is_empty()
+            || !stream_state.ids.values().all(is_current)
+            || !stream_state.queue.has_room(&self.budget)
         {
             return;
         }
@@ -473,9 +473,9 @@ impl Hub {
     /// Queues a response without events, even if the queue is full.
     pub(super) fn reply(&mut self, stream: u32, watch_id: i64, revision: i64, payload: Payload) {
         let response = WatchReply { ids: self.ids, watch_id, revision, payload };
-        let Some(open) = self.streams[stream as usize].as_mut() else { return };
-        open.queue.push(response, &self.budget);
-        if !std::mem::replace(&mut open.woken, true) {
+        let Some(stream_state) = self.streams[stream as usize].as_mut() else { return };
+        stream_state.queue.push(response, &self.budget);
+        if !std::mem::replace(&mut stream_state.woken, true) {
             self.to_wake.push(stream);
         }
     }
@@ -511,14 +511,14 @@ impl Hub {
     pub(crate) fn next(&mut self, stream: StreamId, waker: &Waker) -> Option<WatchReply> {
         let limit = self.limit;
         let at = stream.0;
-        let open = self.streams[at as usize].as_mut().expect("the stream is open");
-        let response = open.queue.next(limit, &self.budget);
+        let stream_state = self.streams[at as usize].as_mut().expect("the stream is open");
+        let response = stream_state.queue.next(limit, &self.budget);
         match &response {
             Some(response) => self.counts.pending -= response.events(),
-            None => open.queue.waker = Some(waker.clone()),
+            None => stream_state.queue.waker = Some(waker.clone()),
         }
-        if !open.parked.is_empty() && open.queue.is_drained(&self.budget) {
-            for slot in std::mem::take(&mut open.parked) {
+        if !stream_state.parked.is_empty() && stream_state.queue.is_drained(&self.budget) {
+            for slot in std::mem::take(&mut stream_state.parked) {
                 self.join_group(slot);
             }
             self.wake_catch_up();

@@ -401,7 +401,7 @@ pub struct WriteProposal {
     pub(crate) waiter: Option<Waiter>,
 }
 
-// The encoded entry can hold a password hash.
+// Omit the encoded entry, which can hold a password hash.
 debug_only!(WriteProposal: command, identity);
 
 impl WriteProposal {

@@ -83,7 +83,8 @@ fn spawn_stage(
     let run = move || {
         if catch_unwind(AssertUnwindSafe(run)).is_err() {
             state.fail(&format!("the {name} thread panicked"));
-            // The persist thread normally stops the apply thread, but not after a panic.
+            // Stop the apply thread here too, because the persist thread does not do so after a
+            // panic.
             let _ = apply_tx.send(ApplyMessage::Stop);
         }
     };
@@ -96,7 +97,8 @@ impl WriteThreads {
     /// Fails if the server had already failed, or fails during shutdown.
     pub fn stop(self) -> Result<(), Error> {
         let Self { node, persist, apply } = self;
-        // The last snapshot must queue its WAL record before the persist thread stops.
+        // Finish the last snapshot first, because it must queue its WAL record before the persist
+        // thread stops.
         let (reply, finished) = mpsc::sync_channel(1);
         node.state.run_state.send_if_modified(|state| {
             // Queue the request under this lock, so that `Stopping` implies that it is queued.

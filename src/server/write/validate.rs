@@ -255,10 +255,10 @@ impl RangeEnd<'_> {
 
 /// Collects the writes of `ops`. Fails if they overlap in a way that etcd rejects.
 fn collect_writes(ops: &[RequestOp]) -> Result<Writes<'_>, Refused> {
-    let mut all = Writes::default();
+    let mut writes = Writes::default();
     for op in ops {
         if let Some(Request::RequestDeleteRange(delete)) = &op.request {
-            all.deletes.add(delete);
+            writes.deletes.add(delete);
         }
     }
     for op in ops {
@@ -266,32 +266,32 @@ fn collect_writes(ops: &[RequestOp]) -> Result<Writes<'_>, Refused> {
         let success = collect_writes(&nested.success)?;
         let failure = collect_writes(&nested.failure)?;
         for key in &success.puts {
-            if all.puts.contains(key) || all.deletes.contains(key) {
+            if writes.puts.contains(key) || writes.deletes.contains(key) {
                 return Err(texts::DUPLICATE_KEY);
             }
         }
         for key in &failure.puts {
             // Only one branch runs, so both may put the same key.
-            let twice = all.puts.contains(key) && !success.puts.contains(key);
-            if twice || all.deletes.contains(key) {
+            let twice = writes.puts.contains(key) && !success.puts.contains(key);
+            if twice || writes.deletes.contains(key) {
                 return Err(texts::DUPLICATE_KEY);
             }
         }
         for branch in [success, failure] {
-            all.puts.extend(branch.puts);
+            writes.puts.extend(branch.puts);
             for (start, end) in branch.deletes.0 {
-                all.deletes.insert(start, end);
+                writes.deletes.insert(start, end);
             }
         }
     }
     for op in ops {
         if let Some(Request::RequestPut(put)) = &op.request
-            && (all.deletes.contains(&put.key) || !all.puts.insert(&put.key))
+            && (writes.deletes.contains(&put.key) || !writes.puts.insert(&put.key))
         {
             return Err(texts::DUPLICATE_KEY);
         }
     }
-    Ok(all)
+    Ok(writes)
 }
 
 #[cfg(test)]

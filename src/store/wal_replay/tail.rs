@@ -23,7 +23,7 @@ impl WalTail {
         live: bool,
     ) -> Result<Self, ReplayError> {
         let (at, problem) = match &summary.torn {
-            // A crash can tear only the last segment.
+            // Reject a tear in an earlier segment, because a crash can tear only the last one.
             Some(torn) if torn.at.segment + 1 < wal.segments().len() => {
                 let file = wal.path(torn.at.segment).to_owned();
                 return Err(ReplayError::Log {

@@ -71,7 +71,8 @@ impl Container {
         if let Some(address) = self.host_address(listener, port, placement) {
             return Ok(address);
         }
-        // The private address of a remote container could belong to another container here.
+        // Fail here, because the private address of a remote container could belong to another
+        // container here.
         if let Placement::Remote(engine) = placement {
             return Err(self.unreachable(
                 format!("it runs on {engine}, and port {port} is not published to other machines"),

@@ -15,8 +15,9 @@ pub(in crate::base::container) struct ContainerCandidates<'a> {
 }
 
 impl ContainerCandidates<'_> {
-    /// Returns whether the services cannot matter, which saves two runs of the engine's program.
-    pub(in crate::base::container) fn is_settled(&self) -> bool {
+    /// Returns whether the name alone decides the choice. The caller then skips the lookup of
+    /// Compose services, which saves two runs of the engine's program.
+    pub(in crate::base::container) fn is_decided_by_name(&self) -> bool {
         self.named()
             .is_some_and(|named| self.project.as_ref().is_none_or(|project| project.owns(named)))
     }
@@ -25,7 +26,8 @@ impl ContainerCandidates<'_> {
     pub(in crate::base::container) fn choose(&self) -> Result<Option<Container>, Error> {
         let chosen = match self.named() {
             Some(named) => Some(named.clone()),
-            // A service such as `db` can also be the start of an ID.
+            // Try the service before the ID, because a service such as `db` can also be the start
+            // of an ID.
             None => self.choose_service()?.or_else(|| self.inspected.clone()),
         };
         Ok(chosen.map(|chosen| Container { note: self.note(&chosen), ..chosen }))

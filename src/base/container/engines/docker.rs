@@ -40,7 +40,7 @@ impl Container {
         };
         let project = Project::find(engine.runner);
         let mut candidates = ContainerCandidates { name, inspected, services: Vec::new(), project };
-        if !candidates.is_settled() {
+        if !candidates.is_decided_by_name() {
             candidates.services = Self::of_service(engine, name).unwrap_or_default();
         }
         let unknown = || Error::UnknownContainer { program: engine.program, name: name.to_owned() };
@@ -62,7 +62,7 @@ impl Container {
     fn of_service(engine: &Engine, service: &str) -> Result<Vec<Self>, Error> {
         let names = list(engine, &[format!("label={SERVICE_LABEL}={service}")])?;
         let mut found = Self::inspect_all(engine, &names)?;
-        // `docker compose run` creates such containers.
+        // Skip the one-off containers of `docker compose run`.
         found.retain(|it| it.inspect.compose_label("oneoff") != Some("True"));
         Ok(found)
     }
@@ -114,7 +114,8 @@ impl Container {
 
     /// Returns the call that prints the log since the container's last start.
     pub(in crate::base::container) fn current_log(&self) -> Call {
-        // The engine can record the start after the process has logged its first lines.
+        // Read from the end of the previous run, because the engine can record the start after the
+        // process has logged its first lines.
         let finished =
             self.inspect.state.finished_at.as_deref().filter(|it| !it.starts_with("0001"));
         self.engine.call(&["logs", "--timestamps"]).option("--since", finished).args(&[&self.name])

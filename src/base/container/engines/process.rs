@@ -38,7 +38,7 @@ impl ContainerProcess {
 
     /// Returns whether the engine's process that started this one is in our network namespace.
     pub(in crate::base::container) fn has_engine_in_our_network(&self) -> bool {
-        // Each network namespace has its own inodes under /proc/PID/net.
+        // Compare the inodes under /proc/PID/net, because each network namespace has its own.
         let network = |pid: &str| Some(fs::metadata(entry(pid, "net/dev")).ok()?.ino());
         let parent = Stat::read(self.0).and_then(|stat| network(&stat.parent.to_string()));
         parent.is_some() && parent == network("self")

@@ -113,7 +113,8 @@ impl Group {
 impl Drop for Group {
     fn drop(&mut self) {
         let mut known = forwarding_processes();
-        // The ID of a leader that has been reaped may belong to another process by now.
+        // Kill the group only while its leader runs. Once it is reaped, another process may have
+        // its ID.
         if matches!(self.0[0].0.try_wait(), Ok(None)) {
             let _ = kill_process_group(Pid::from_child(&self.0[0].0), Signal::KILL);
         }

@@ -130,13 +130,14 @@ impl Pod {
 
     /// Reads the Pod again. A Deployment gives the successor of a Pod another name.
     pub(in crate::base::container) fn refresh(&self) -> Result<Self, Error> {
-        // Another kubeconfig with the same context name can have replaced the file.
+        // Check that the context still names the same API server, because the kubeconfig can be
+        // replaced.
         if let Some((context, saved)) = self.context.as_deref().zip(self.server.as_deref()) {
             let found = api_server(context, self.runner)?;
             Error::expect_runtime(Runtime::ApiServer, Some(saved), Some(&found))?;
         }
         match self.find(self.deployment())? {
-            // A replica that already existed is another etcd.
+            // Do not switch to a replica that already existed, because it is another etcd.
             pod if pod.name != self.name && pod.created() <= self.created() => self.read(),
             pod => Ok(pod),
         }

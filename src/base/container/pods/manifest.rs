@@ -66,7 +66,7 @@ impl Manifest {
 
     /// Returns a field that a variable can refer to, such as `status.podIP`.
     pub(crate) fn field(&self, path: &str) -> Option<&str> {
-        // The kubelet adds the name of its node to that of a static Pod.
+        // Trust only a live Pod, because the kubelet adds its node's name to that of a static Pod.
         if !self.is_live() {
             return None;
         }

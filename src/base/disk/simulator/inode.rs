@@ -91,12 +91,12 @@ impl Inode {
     /// Makes all unsynced data durable. A truncation becomes durable only if `shrink` is set.
     pub(super) fn sync(&mut self, shrink: bool) {
         let shorter = self.visible.len() < self.durable.len();
-        let keep = shorter && !shrink;
+        let keeps_old_length = shorter && !shrink;
         let end = self.visible.len().div_ceil(SECTOR);
-        let all = std::mem::take(&mut self.unsynced);
-        for (sector, versions) in all {
+        let unsynced = std::mem::take(&mut self.unsynced);
+        for (sector, versions) in unsynced {
             if sector >= end {
-                if keep {
+                if keeps_old_length {
                     self.unsynced.insert(sector, versions);
                 }
                 continue;
@@ -104,7 +104,7 @@ impl Inode {
             let content = sector_of(&self.visible, sector).to_vec();
             put_sector(&mut self.durable, sector, &content);
         }
-        if keep {
+        if keeps_old_length {
             return;
         }
         if !self.lengths.is_empty() {

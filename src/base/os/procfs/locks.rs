@@ -27,7 +27,7 @@ pub(crate) fn flocks() -> Vec<Flock> {
 impl Flock {
     fn parse(line: &str) -> Option<Self> {
         let fields = Vec::from_iter(line.split_whitespace());
-        // The line of a waiting process has a further field, `->`.
+        // This pattern skips waiting processes, whose lines have a further field, `->`.
         let [_, "FLOCK", _, kind, pid, file, ..] = fields[..] else { return None };
         Some(Self { pid: pid.parse().ok()?, is_shared: kind == "READ", file: file.to_owned() })
     }

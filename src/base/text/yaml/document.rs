@@ -189,11 +189,12 @@ pub(crate) fn parse(text: &str, purpose: DocumentPurpose) -> Result<Option<YamlN
                 if folded.is_empty() && ends_with_bare_header(text, span) =>
             {
                 let reason = r#"`>` starts a block of text, but none follows; write ">" or "" with the quotes"#;
-                // An empty block has the position of whatever follows it.
+                // Report the previous line, because an empty block has the position of whatever
+                // follows it.
                 return Err(Error::new(previous_line.unwrap_or(line), reason));
             }
             Event::Scalar(scalar_text, style, anchor, tag) => {
-                // The parser reports a blank as `~`.
+                // Compare with the source text, because the parser reports a blank as `~`.
                 let is_blank = span.slice(text) != Some(&scalar_text);
                 let value = scalar(&scalar_text, style, tag.as_deref(), is_blank, &mut block);
                 let value = value.map_err(|reason| Error::new(line, reason))?;

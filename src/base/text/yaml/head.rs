@@ -42,7 +42,8 @@ pub(crate) fn check_head(head: &[u8]) -> Result<(), Error> {
             Event::SequenceStart(..) if depth == 0 && !is_cut_after_dash => {
                 return Err(not_a_map(line));
             }
-            // A shorter text may be a key whose colon follows the cut.
+            // Reject only a text that is too long for a key. A shorter text may be a key whose
+            // colon follows the cut.
             Event::Scalar(value, ..) if depth == 0 && value.chars().count() > MAX_NAME_CHARS => {
                 return Err(not_a_map(line));
             }

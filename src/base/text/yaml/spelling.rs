@@ -6,7 +6,7 @@ use super::DocumentPurpose;
 
 /// The characters that an unquoted value cannot start with.
 const SPECIAL: [char; 6] = ['!', '*', '@', '%', '>', '|'];
-/// A longer value would not fit a message.
+/// The longest value that fits into a message.
 const MAX_SHOWN_BYTES: usize = 80;
 /// A value of this size, such as `!=`, is too short to be a secret.
 const MAX_PUBLIC_BYTES: usize = 2;
@@ -33,7 +33,8 @@ pub(super) fn quoting_advice(
         value = value.split(": ").next()?;
     }
     let value = value.trim_end();
-    // Any value of the other formats can be a password.
+    // Show long values only for a transaction, because any value of the other formats can be a
+    // password.
     let limit =
         if purpose == DocumentPurpose::Transaction { MAX_SHOWN_BYTES } else { MAX_PUBLIC_BYTES };
     if value.len() > limit {

@@ -34,13 +34,16 @@ pub(crate) fn limit_default_host(
     image: &OwnImage,
     cfg_variables: &CfgVariables,
 ) {
-    // `ETCD_CFG_*` gives Bitnami's server a config file, which replaces that image's listen URL.
+    // Keep all interfaces for a service of Bitnami's image. The exception is a service that is
+    // reachable from outside and sets `ETCD_CFG_*`, which replaces that image's listen URL.
     let is_reachable_from_outside = image.is_in_pod || image.uses_host_network;
     let stays_open =
         image.has_bitnami_login && (cfg_variables.is_empty() || !is_reachable_from_outside);
-    if stays_open || values.default_host.take_if(|host| host.is_unspecified()).is_none() {
+    let listens_everywhere = values.default_host.is_some_and(|host| host.is_unspecified());
+    if stays_open || !listens_everywhere {
         return;
     }
+    values.default_host = None;
     let prefix = if cfg_variables.is_empty() { "ETCD_" } else { PREFIX };
     let scheme = if is_tls_requested(values) { "https" } else { "http" };
     values.warn(format!(
@@ -81,13 +84,13 @@ fn choose_data_dir(
     let bitnami: &[&str] = if is_fixed { &[] } else { &[bitnami::DATA_DIR, bitnami::OLD_DATA_DIR] };
     let mut candidates = vec![own.clone()];
     candidates.extend(bitnami.iter().map(PathBuf::from));
-    // etcd's older images resolve a relative path in the root directory.
+    // Also try the path below `/`, where etcd's older images resolve a relative path.
     if own.is_relative() {
         candidates.push(Path::new("/").join(&own));
     }
     let earlier = [plain.to_owned(), Path::new("/").join(plain)];
     candidates.extend(earlier.into_iter().filter(|it| files.has_store(it)));
-    // The first of several equal candidates wins.
+    // Prefer a directory with a store, then one on a volume, and then the first.
     let best =
         candidates.iter().min_by_key(|it| Reverse((files.has_store(it), files.is_on_volume(it))));
     let Some(best) = best.filter(|best| **best != own).and_then(|best| best.to_str()) else {

@@ -94,6 +94,7 @@ pub(crate) fn resolve(writers: &Writers, copies: &[(usize, usize)]) -> LogRoster
     resolver.name_by_copy(copies);
     owners.values().for_each(|relatives| resolver.name_by_relatives(relatives));
     resolver.name_by_copy(copies);
+    // A part without an author takes that of its original, or else its own prefix or file name.
     let originals: BTreeMap<_, _> = copies.iter().copied().collect();
     for (index, part) in parts.iter().enumerate() {
         let original =
@@ -145,7 +146,8 @@ impl<'w> Resolver<'w> {
         }
     }
 
-    /// Once its start is rotated away, a proxy's log has only the records of the gRPC library.
+    /// Marks the logs of proxies. A log with only records of the gRPC library counts too, because
+    /// that is all that remains once a proxy's start is rotated away.
     fn find_proxies(&mut self) {
         let parts = self.parts;
         let logs = group(0..parts.len(), |part| parts[part].origin.log());
@@ -153,8 +155,9 @@ impl<'w> Resolver<'w> {
         let has_server = !parts.iter().all(is_grpc);
         for log in logs.values() {
             let own = || log.iter().map(|part| &parts[*part]);
-            let is_proxy = own().all(|part| part.name.is_none() && part.id.is_none())
-                && (own().any(|part| part.is_proxy) || has_server && own().all(is_grpc));
+            let names_no_member = own().all(|part| part.name.is_none() && part.id.is_none());
+            let has_only_grpc = has_server && own().all(is_grpc);
+            let is_proxy = names_no_member && (own().any(|part| part.is_proxy) || has_only_grpc);
             if is_proxy {
                 log.iter().for_each(|part| self.authors[*part] = Some(Author::Proxy));
             }
@@ -181,6 +184,7 @@ impl<'w> Resolver<'w> {
         others.iter().any(|other| self.summaries[*other].is_concurrent(&self.summaries[part]))
     }
 
+    /// Names the parts that have an ID but no name. `relatives` are the parts of one owner.
     fn name_by_id(&mut self, relatives: &[usize]) {
         let parts = self.parts;
         let named =
@@ -193,7 +197,8 @@ impl<'w> Resolver<'w> {
             let mut name = self.logged_name(id);
             if name.is_none() && has_one_id {
                 let source = parts[index].origin.source.as_str();
-                // A start that fails early logs a name, but no ID.
+                // Take the name from a related part, because a start that fails early logs a name,
+                // but no ID.
                 if only_name.is_some() && !self.has_concurrent(index, &named) {
                     name = only_name;
                 } else if !source.is_empty() {
@@ -216,6 +221,7 @@ impl<'w> Resolver<'w> {
         }
     }
 
+    /// Gives an unnamed part the name of its copy or its original.
     fn name_by_copy(&mut self, copies: &[(usize, usize)]) {
         let reversed = copies.iter().map(|&(copy, original)| (original, copy));
         for (to, from) in reversed.chain(copies.iter().copied()) {
@@ -229,18 +235,20 @@ impl<'w> Resolver<'w> {
         self.logged_name(id).map_or_else(|| self.fallback_name(id), str::to_owned)
     }
 
+    /// Gives the unnamed parts of one owner the author that all its other parts have.
     fn name_by_relatives(&mut self, relatives: &[usize]) {
-        let (decided, open): (Vec<usize>, Vec<usize>) =
+        let (decided, undecided): (Vec<usize>, Vec<usize>) =
             relatives.iter().partition(|part| self.authors[**part].is_some());
         if decided.is_empty() {
             return;
         }
         let author = only(decided.iter().filter_map(|part| self.authors[*part].clone()));
-        for index in open {
+        for index in undecided {
             let origin = &self.parts[index].origin;
-            let is_proven = !origin.source.is_empty() || !self.has_concurrent(index, &decided);
+            // Without a prefix, a part that ran beside the others can be another member's.
+            let is_same_writer = !origin.source.is_empty() || !self.has_concurrent(index, &decided);
             self.authors[index] = Some(match &author {
-                Some(author) if is_proven => author.clone(),
+                Some(author) if is_same_writer => author.clone(),
                 _ => origin.unknown(),
             });
         }
@@ -309,7 +317,7 @@ impl<'w> Resolver<'w> {
         for (index, summary) in parts {
             names.extend(summary.ids.iter().filter_map(|id| Some((*id, self.name(index)?.into()))));
         }
-        // A clone logs the ID of another member, to which the peers still refer.
+        // If several logs have one ID, use the name that the peers list. The other logs are clones.
         for (id, own) in self.own_names.iter().filter(|(_, own)| own.len() > 1) {
             let listed = self.listed_name(*id).filter(|name| own.contains(name));
             names.extend(listed.map(|name| (*id, name.to_owned())));

@@ -50,7 +50,8 @@ pub(crate) struct Origin {
 pub(crate) fn file_family(file: &str) -> String {
     static ROTATION: LazyLock<Regex> = LazyLock::new(|| {
         let dated = "-[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9.-]+";
-        // A static Pod gets a new UID whenever its manifest changes.
+        // Also ignore the UID in the path, because a static Pod gets a new UID whenever its
+        // manifest changes.
         let numbered = "(^|(_[0-9a-f-]{32,36}/etcd)?/)[0-9]+";
         let pattern =
             format!(r"({numbered}|{dated})?\.log([.-][^/]*)?$|(\.[0-9]+)?(\.gz|\.zst|\.xz)?$");
@@ -182,13 +183,16 @@ impl Writers {
         };
         let has_turned = cursor.clocks[clock].is_some_and(|(first, latest)| {
             if time < latest {
+                // The time falls in a run in which it rose.
                 latest.since(first) > USUAL_DISORDER
                     && (time <= first || latest.since(time) > MAX_DISORDER)
             } else {
+                // The time rises in a run in which it fell.
                 latest < first && first.min(time).since(latest) > MAX_DISORDER
             }
         });
-        // An unsorted export turns all the time, but its labels still prove the member.
+        // Limit the splits of a labeled log. The time in an unsorted export turns back often, and
+        // its labels still prove the member.
         let has_room = || {
             self.parts[cursor.part].origin.source.is_empty() || self.writers.len() < MAX_ENTRIES / 2
         };
@@ -212,6 +216,7 @@ impl Writers {
         }
         let Part { ref name, id, run, .. } = self.parts[cursor.part];
         if *name != claim.name && (name.is_some() || id.is_some()) {
+            // If the previous member is still starting, two members write to this stream.
             if cursor.starting_since.is_some_and(|it| it <= time && time.since(it) < START_TIME) {
                 self.mark_mixed(cursor);
             }
@@ -233,7 +238,7 @@ impl Writers {
             claim.name.as_ref().is_some_and(|it| part.name.get_or_insert_with(|| it.clone()) != it);
         let has_other_id = claim.id.is_some_and(|id| match cursor.id.replace(id) {
             Some(current) => current != id,
-            // The earlier member still logs, so the start that failed was not its own.
+            // The earlier member still logs, so the failed start was another member's.
             None => cursor.has_exited && cursor.earlier_id == Some(id),
         });
         part.id = claim.id.or(part.id);

@@ -31,10 +31,13 @@ fn is_flag_error(text: &str) -> bool {
 /// Returns whether `text` looks like a line of a stack trace.
 pub(crate) fn is_stack_line(text: &str) -> bool {
     let first = text.split(' ').next().unwrap_or_default();
-    ["goroutine ", "created by ", "[signal ", "panic("].iter().any(|it| text.starts_with(it))
-        || first.contains(".go:")
-        || first.contains(".s:")
-        || first.contains('.') && (first == text || first.contains('(') && text.ends_with(')'))
+    let is_heading = ["goroutine ", "created by ", "[signal ", "panic("]
+        .iter()
+        .any(|heading| text.starts_with(heading));
+    let is_source_position = first.contains(".go:") || first.contains(".s:");
+    let is_call = first.contains('(') && text.ends_with(')');
+    let is_function = first.contains('.') && (first == text || is_call);
+    is_heading || is_source_position || is_function
 }
 
 #[derive(Debug)]
@@ -75,8 +78,9 @@ impl Crash {
     /// Takes a later line, if it belongs to this failure.
     pub(crate) fn take(&mut self, text: &str) -> bool {
         if Self::starts_at(text) {
-            // A deferred function can panic again before the trace is printed.
-            if !self.is_panic() || !is_panic(text) || self.has_trace {
+            // Take a second panic only before the trace, where a deferred function can panic again.
+            let is_second_panic = self.is_panic() && is_panic(text) && !self.has_trace;
+            if !is_second_panic {
                 return false;
             }
         } else if !self.is_panic() && self.lines <= USAGE_LINES {
@@ -104,7 +108,7 @@ impl Crash {
             return CauseId::InvalidSettings;
         }
         let kind = CauseId::of_exit(&self.text);
-        // etcd used a transaction after its end, which says nothing about the file.
+        // Do not blame the database if etcd used a transaction after its end.
         if self.text.contains("tx closed") {
             return kind;
         }
@@ -114,10 +118,18 @@ impl Crash {
         kind
     }
 
+    /// Returns whether etcd printed this failure, and not another program in the same log.
+    ///
     /// `follows_etcd` means that the previous line with this prefix was etcd's.
     pub(crate) fn is_etcds(&self, follows_etcd: bool, has_prefix: bool) -> bool {
-        self.names_etcd
-            || follows_etcd && !self.has_trace
-            || (follows_etcd || !has_prefix) && self.kind().is_in(CauseGroup::Data)
+        if self.names_etcd {
+            return true;
+        }
+        // Without a trace that could name a program, the previous line decides.
+        if follows_etcd && !self.has_trace {
+            return true;
+        }
+        // Attribute damaged data to etcd, unless the prefix belongs to another program.
+        (follows_etcd || !has_prefix) && self.kind().is_in(CauseGroup::Data)
     }
 }

@@ -58,7 +58,8 @@ impl Clock {
                 .and_then(|stamp| stamp.resolve(now.plus_days(1)))
                 .unwrap_or(Time::UNKNOWN);
         };
-        // Only the difference counts, because the prefix may be in another zone.
+        // Add the difference between the two prefixes to the record's time, because the prefixes
+        // may be in another zone. A prefix without a year gets the year that is nearest.
         let [from, to] = [anchor, stamp].map(|stamp| stamp?.resolve(time.plus_days(183)));
         from.zip(to).map_or(time, |(from, to)| Time(time.0 + to.0 - from.0))
     }
@@ -66,8 +67,10 @@ impl Clock {
     fn time_of(&mut self, record: &LogRecord<'_>, stamp: Option<Stamp>, now: Time) -> Time {
         let time = match (record.time, record.format, self.anchor) {
             (None, ..) => return self.estimate(stamp, now),
-            // The earlier lines may have been given another year, and the order must hold.
+            // Estimate the time from the prefix, as for the earlier lines. They may have been given
+            // another year, and the order must hold.
             (_, RecordFormat::Raft, None) if stamp.is_some() => return self.estimate(stamp, now),
+            // Raft's time has no fraction, so keep the more exact time of the previous record.
             (Some(time), RecordFormat::Raft, Some((last, _))) if last.is_in_second_of(time) => last,
             (Some(time), ..) => time,
         };
@@ -161,7 +164,8 @@ impl Scanner<'_> {
         };
         if !is_counted {
             self.collector.lines.other += 1;
-            // Behind a prefix, such a line still comes from the process that runs etcd.
+            // Another program's line ends etcd's output only if it has no prefix. Behind a prefix,
+            // the line still comes from the process that runs etcd.
             if prefix.source.is_empty()
                 && let Some(index) = self.find(prefix)
             {
@@ -170,7 +174,8 @@ impl Scanner<'_> {
         }
     }
 
-    /// A line without a header does not show where an unknown prefix ends, but earlier lines do.
+    /// Splits off a prefix that earlier lines had. A line without a header does not show where its
+    /// own prefix ends.
     fn split_source<'a>(&self, prefix: LinePrefix<'a>, text: &'a str) -> (LinePrefix<'a>, &'a str) {
         if !prefix.source.is_empty() {
             return (prefix, text);
@@ -314,7 +319,8 @@ impl Scanner<'_> {
             self.embedder_exit(prefix, &message);
         }
         let is_etcds = self.record(prefix, &LogRecord { message: text, ..LogRecord::default() });
-        // In a journal, a start script can have etcd's name.
+        // Also pass on the lines under etcd's name, because a start script can have that name in a
+        // journal.
         if !is_etcds || prefix.program == "etcd" {
             let now = self.collector.options.now;
             let span = || {
@@ -327,12 +333,13 @@ impl Scanner<'_> {
         is_etcds
     }
 
-    /// An embedded etcd returns its error, and the program around it logs that.
+    /// Records the fatal message of a program that embeds etcd as etcd's exit. An embedded etcd
+    /// returns its error, and does not log it.
     fn embedder_exit(&mut self, prefix: LinePrefix<'_>, message: &str) {
         let Some(program) = self.find(prefix).map(|index| &mut self.programs[index]) else {
             return;
         };
-        if program.stream.is_embedded || program.has_records && !program.name.is_empty() {
+        if program.stream.is_embedded || (program.has_records && !program.name.is_empty()) {
             let kind = CauseId::of_exit(message);
             let detail = Excerpt::new(message, TextOrigin::Unknown);
             let exit = LogFact::Exit(LoggedExit { kind, source: ExitSource::Starter, detail });
@@ -350,7 +357,8 @@ impl Scanner<'_> {
                 MessageMatch::find(&LogRecord { message: text, ..LogRecord::default() }).is_some();
             return !is_message && crash.take(text);
         }
-        // The console format prints a stack trace after an error.
+        // Count a stack trace as etcd's output, because the console format prints one after an
+        // error.
         let is_trace = program.follows_etcd && is_stack_line(text);
         if is_trace {
             self.collector.lines.etcd += 1;
@@ -358,13 +366,13 @@ impl Scanner<'_> {
         is_trace
     }
 
-    /// systemd reports exits that etcd cannot, such as one by SIGKILL.
+    /// Records the end that systemd reports. etcd cannot log some exits, such as one by SIGKILL.
     fn unit_end(&mut self, prefix: LinePrefix<'_>, message: &str) {
         let Some(program) = self.find(prefix).map(|index| &mut self.programs[index]) else {
             return;
         };
         let time = program.clock.estimate(prefix.stamp, self.collector.options.now);
-        // An embedded etcd does not always log its stop.
+        // Count a clean end of the unit as a stop, because an embedded etcd may not log one.
         if matches!(message, "Deactivated successfully." | "Succeeded.") && program.has_records {
             self.collector.end(&mut program.stream, LogFact::Closing, time, prefix.line);
         } else if let Some((_, status)) = message.split_once("ain process exited, ")
@@ -375,7 +383,7 @@ impl Scanner<'_> {
             let kind = if is_killed { CauseId::Killed } else { CauseId::UnknownFatal };
             let detail = Excerpt::new(&format!("systemd reported {status}"), TextOrigin::Known);
             let exit = LoggedExit { kind, source: ExitSource::Systemd, detail };
-            // A fatal error of 3.4 has no level here, but it is the last line before the exit.
+            // Cite the last line before the exit, because a fatal error of 3.4 has no level here.
             let line = if is_killed { prefix.line } else { program.line };
             self.collector.end(&mut program.stream, LogFact::Exit(exit), time, line);
         }

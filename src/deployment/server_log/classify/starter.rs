@@ -53,7 +53,7 @@ pub(crate) fn fatal_message(text: &str) -> Option<String> {
         [b't', ..] if text.contains(" level=fatal ") => FieldValue(logrus_message(text)?.0).text(),
         _ => return None,
     };
-    // k3s ends a requested stop with this error.
+    // Ignore this error, with which k3s ends a requested stop.
     (!message.ends_with("context canceled")).then(|| message.into_owned())
 }
 
@@ -107,7 +107,7 @@ pub(crate) struct Starters {
 }
 
 impl Starters {
-    /// Notes one of etcd's records.
+    /// Counts one of etcd's records as a line that follows the latest error of `source`.
     pub(crate) fn record(&mut self, source: &str) {
         if self.has_error
             && let Some(source) = self.sources.get_mut(source)
@@ -160,19 +160,20 @@ impl Starters {
         if is_error && prefix.program != "etcd" && CLIENT.is_match(text) {
             add(&mut source.client_errors, span());
         }
-        // Such a script can also wait forever, with a warning that says for what.
-        // A later step shows that it did not wait.
+        // Such a script can wait forever after a warning, so a warning counts as its error. Drop
+        // the warning when a later step shows that the script went on.
         if is_script && text.contains(" INFO ") {
             source.error.take_if(|error| error.text.contains(" WARN "));
         }
         let may_be_waiting = is_script
             && text.contains(" WARN ")
             && source.error.as_ref().is_none_or(|earlier| earlier.text.contains(" WARN "));
-        let is_final = is_error && !SURVIVED.is_match(text) || may_be_waiting;
-        if fatal.is_none() && !is_final {
+        let may_end_start = (is_error && !SURVIVED.is_match(text)) || may_be_waiting;
+        if fatal.is_none() && !may_end_start {
             return;
         }
         let text = fatal.as_deref().unwrap_or(text);
+        // From a distribution, only a fatal message proves a failed start.
         if is_starter && (fatal.is_some() || !is_distribution) {
             self.has_error = true;
             source.fail(error(text));
@@ -215,7 +216,8 @@ impl Starters {
         is_named: impl Fn(&str) -> bool,
     ) -> Vec<StarterError> {
         let mut errors = self.errors;
-        // A file with several prefixes holds the logs of unrelated programs.
+        // Use the error of an unrelated input only if the user named the file and it has one
+        // prefix. A file with several prefixes holds the logs of other programs.
         let files = self.unrelated.chunk_by(|a, b| a.span.file == b.span.file);
         let named = files
             .filter(|file_errors| file_errors.len() == 1 && is_named(&file_errors[0].span.file))
@@ -226,7 +228,9 @@ impl Starters {
         let mut latest = BTreeMap::new();
         for error in errors.into_iter().filter(|error| !options.is_late(error.span.last)) {
             let log = (file_family(&error.span.file), error.source.clone().unwrap_or_default());
-            if self.ready.get(&log).is_none_or(|ready| *ready <= error.span.last) {
+            let became_ready_later =
+                self.ready.get(&log).is_some_and(|ready| *ready > error.span.last);
+            if !became_ready_later {
                 latest.insert(log, error);
             }
         }
@@ -240,7 +244,7 @@ impl Starters {
 
 impl Source {
     fn fail(&mut self, error: RawError) {
-        // An export can have the newest line first.
+        // Keep the newest error by time, because an export can have the newest line first.
         let is_newer = |known: &RawError| !known.span.last.since(error.span.last).is_zero();
         if !self.error.as_ref().is_some_and(is_newer) {
             self.error = Some(error);
@@ -255,11 +259,12 @@ impl Source {
         let is_exit = message.contains("rocess exited, ")
             && !["status=0/", "status=15/"].iter().any(|status| message.contains(status));
         let is_result = message.starts_with("Failed with result");
-        let is_first =
+        let is_first_of_attempt =
             self.error.is_none() || self.is_retried || self.later_lines > MAX_LATER_LINES;
         if is_result && self.error.is_some() {
             self.is_retried = true;
-        } else if is_first && (is_exit || ERROR.is_match(message)) {
+        } else if is_first_of_attempt && (is_exit || ERROR.is_match(message)) {
+            // Prefer the program's own error, if it came just before systemd's report of the exit.
             if let Some(suspect) = self.suspect.take()
                 && suspect.span.line + MAX_LINES_TO_STATUS >= error.span.line
                 && message.contains("=exited")
@@ -276,8 +281,11 @@ impl Source {
 fn is_named_after_etcd(file: &str, source: &str) -> bool {
     static NAME: LazyLock<Regex> =
         LazyLock::new(|| regex(r"(^|[/_-])etcd(-?[0-9]+)?(/logs/(current|previous))?$"));
-    NAME.is_match(&if source.is_empty() { file_family(file) } else { source.to_owned() })
-        && (!source.is_empty() || file.contains(".log"))
+    if source.is_empty() {
+        NAME.is_match(&file_family(file)) && file.contains(".log")
+    } else {
+        NAME.is_match(source)
+    }
 }
 
 fn add(total: &mut Option<LogSpan>, span: LogSpan) {

@@ -157,7 +157,8 @@ impl LogCollector {
         let mut has_rule = false;
         if let Some(known) = known {
             let harmless = harmless_name(known, stream.cursor.is_restarting == Some(true));
-            // Facts outside `--since` and `--until` still explain those inside.
+            // Also add the facts outside `--since` and `--until`, because they explain those
+            // inside.
             self.add_facts(place, record, known, harmless.is_some());
             if is_selected && let Some(name) = harmless {
                 return self.count_harmless(counted, record, name);
@@ -179,7 +180,8 @@ impl LogCollector {
 
     fn count_harmless(&mut self, place: Place<'_>, record: &LogRecord<'_>, name: &'static str) {
         *self.harmless.entry((place.writer, name)).or_default() += 1;
-        // An excerpt that was read earlier may lack the stop that explains this record.
+        // Withdraw the warning for an earlier copy of this record. That copy may come from an
+        // excerpt without the stop that explains it.
         if let Some(writer) = self.writers.writers[place.writer].copy_of
             && let Some(count) = self.warnings.withdraw(Place { writer, ..place }, record)
         {
@@ -338,9 +340,9 @@ impl LogCollector {
                 self.writers.add_address([peer, url]);
                 let subject = match CauseId::of_tls(error.0) {
                     Some(kind) => ProblemSubject::new(kind, peer.id()),
-                    // The member closed the stream itself.
+                    // Ignore a stream that the member closed itself.
                     None if error.0.contains("context canceled") => return true,
-                    // Other records report these.
+                    // Ignore these, because other records report them.
                     None if error.0.contains("ID mismatch")
                         || error.0.contains("permanently removed") =>
                     {
@@ -348,7 +350,8 @@ impl LogCollector {
                     }
                     None => ProblemSubject::new(CauseId::UnreachablePeer, peer.id()),
                 };
-                // A peer gives this answer for a moment while it starts or stops.
+                // Report this answer only if it lasts, because a peer gives it briefly while it
+                // starts or stops.
                 let is_brief = error.0.contains("failed to find local node");
                 let proof = if is_brief { Proof::IfLasting } else { proof };
                 describe(self.marks.symptom(place, subject, proof), error);
@@ -440,7 +443,7 @@ fn exit_of(record: &LogRecord<'_>, source: ExitSource) -> LoggedExit {
     if let Some(name) = variable.split('=').next().filter(|name| !name.is_empty()) {
         text = format!("{name}: {text}");
     }
-    // etcd says "discovery failed" for any failed start.
+    // Drop the prefix, because etcd says "discovery failed" for any failed start.
     let detail =
         Excerpt::new(text.strip_prefix("discovery failed: ").unwrap_or(&text), TextOrigin::Known);
     LoggedExit { kind: CauseId::of_exit(&text), source, detail }
@@ -450,7 +453,7 @@ fn exit_of(record: &LogRecord<'_>, source: ExitSource) -> LoggedExit {
 fn fact_of(record: &LogRecord<'_>, known: &MessageMatch<'_>) -> Option<LogFact> {
     let field = |name| known.get([name])[0];
     let leader = || field("leader").id().or(known.own_id);
-    // A pager can cut a line within the number.
+    // The term can be unreadable, because a pager can cut a line within the number.
     let term = || field("term").0.trim_end().parse().ok();
     Some(match known.meaning {
         MessageMeaning::Start(step) => {

@@ -66,6 +66,7 @@ impl Copies {
                 return writer;
             }
         };
+        // Within one run, treat an equal record as a copy only if its time is exact.
         let is_exact = record.time.is_some_and(Time::has_microseconds);
         if !is_exact && writers.run_of(original) == writers.run_of(writer) {
             return writer;
@@ -87,7 +88,8 @@ impl Copies {
         let has_prefix = |part: usize| !writers.parts[part].origin.source.is_empty();
         let pairs = self.shared.iter().filter(|&(&(a, b), &(count, is_exact))| {
             let is_contained = count >= self.totals[a].min(self.totals[b]);
-            is_exact || is_contained && !(has_prefix(a) && has_prefix(b))
+            let both_have_prefixes = has_prefix(a) && has_prefix(b);
+            is_exact || (is_contained && !both_have_prefixes)
         });
         pairs.map(|pair| *pair.0).collect()
     }
@@ -104,12 +106,14 @@ pub(crate) fn is_copy(marks: &[FactMark], index: usize, roster: &LogRoster) -> b
             .is_some_and(|it| it.member == own.member && (it.run != own.run || is_unique))
             && (other.span.last, &other.fact) == (mark.span.last, &mark.fact)
     };
-    // A mixed log does not show whose exit it has, but that member's own log does.
+    // An exit in a mixed log has no known member. Treat it as a copy if a member's own log has it
+    // too.
     let is_same_exit = |other: &FactMark| {
         matches!((&mark.fact, &other.fact), (LogFact::Exit(a), LogFact::Exit(b)) if a.kind == b.kind)
             && roster.by_writer[other.writer]
                 .is_some_and(|it| it.member < roster.known && it.log != own.log)
     };
+    let is_in_mixed_log = own.member >= roster.known;
     marks[..index].iter().rev().take(MAX_COMPARISONS).any(is_equal)
-        || own.member >= roster.known && marks.iter().take(MAX_COMPARISONS).any(is_same_exit)
+        || (is_in_mixed_log && marks.iter().take(MAX_COMPARISONS).any(is_same_exit))
 }

@@ -119,7 +119,8 @@ pub(super) fn method_of(request: &str) -> Cow<'static, str> {
         "txn" | "compare" | "success" | "failure" => "Txn",
         "compaction" => "Compact",
         field => {
-            // The methods for users and roles lack the prefix of their fields.
+            // Drop `auth_`, because the methods for users and roles lack that prefix of their
+            // fields.
             let short = field.strip_prefix("auth_").filter(|rest| rest.contains('_'));
             let words =
                 short.unwrap_or(field).split('_').filter_map(|word| word.split_at_checked(1));

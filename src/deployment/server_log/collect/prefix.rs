@@ -15,7 +15,8 @@ pub(super) fn prefix_of(request: &str) -> Option<&str> {
     if matches!(end, r"\\000" | r"\\x00" | r"\000") {
         return Some("");
     }
-    // The later pages of a list start inside the prefix, but keep its end.
+    // Derive the prefix from the range end, because the later pages of a list start inside the
+    // prefix, but keep its end.
     let common = key.bytes().zip(end.bytes()).take_while(|(a, b)| a == b).count();
     let rests = (&key.as_bytes()[common..], &end.as_bytes()[common..]);
     let is_prefix = matches!(rests, ([a, ..], [b]) if a.wrapping_add(1) == *b);

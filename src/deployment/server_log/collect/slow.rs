@@ -169,7 +169,8 @@ impl Slow {
         };
         let method = method.0.rsplit('/').next().unwrap_or_default();
         let [bytes, keys] = [bytes, keys].map(|value| value.number().unwrap_or(0));
-        // This record counts the keys in the range, and not those in the response.
+        // Use the count only for a range that returns keys, because the record counts the keys in
+        // the range and not those in the response.
         let keys = if class != Class::Range || text.contains("count_only:true") {
             0
         } else {
@@ -211,7 +212,7 @@ impl Slow {
         mut class: Class,
         request: &Request<'_>,
     ) {
-        // With a lower threshold or the debug level, etcd also logs fast requests.
+        // Skip fast requests, which etcd also logs with a lower threshold or the debug level.
         if request.took.is_some_and(|took| took < SLOW) {
             return;
         }

@@ -57,8 +57,9 @@ impl Episode {
 
     pub(crate) fn is_problem(&self) -> bool {
         let is_brief = self.span.last.since(self.span.first) < LASTING;
-        !(self.is_expected && self.ended.is_some()
-            || self.symptom.proof == Proof::IfLasting && is_brief)
+        let ended_as_expected = self.is_expected && self.ended.is_some();
+        let is_too_brief = self.symptom.proof == Proof::IfLasting && is_brief;
+        !ended_as_expected && !is_too_brief
     }
 }
 
@@ -154,7 +155,8 @@ impl Episodes {
     }
 }
 
-/// etcd logs the write of an unknown user twice. A later denial shows that the user now exists.
+/// Merges the two problems that etcd logs for one write of an unknown user. A later denial stays
+/// separate, because it shows that the user now exists.
 fn fold_denials(problems: &mut Vec<LogProblem>) {
     let (unknown, others): (Vec<_>, Vec<_>) = std::mem::take(problems)
         .into_iter()

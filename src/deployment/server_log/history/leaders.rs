@@ -105,7 +105,7 @@ impl Leaders {
 
     /// Returns each leader with its row of the timeline.
     pub(crate) fn finish(mut self, roster: &LogRoster) -> Vec<(Leader, LogEvent)> {
-        // Terms are more reliable than the clocks of different hosts.
+        // Sort by term, because terms are more reliable than the clocks of different hosts.
         if !self.was_reset {
             self.terms.sort_by_key(|term| term.sighting.term);
         }

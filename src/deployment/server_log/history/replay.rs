@@ -12,7 +12,7 @@ use super::episodes::{Episode, Episodes};
 use super::leaders::Leaders;
 use super::restarts::Restarts;
 use super::settings::Tracker;
-use super::throwaway::Throwaways;
+use super::throwaway::{FactUse, Throwaways};
 use super::timeline::fold_loops;
 use crate::base::causes::{CauseGroup, CauseId};
 use crate::deployment::server_log::attribute::roster::LogRoster;
@@ -117,7 +117,8 @@ struct History<'r> {
     changes: BTreeMap<(EventKind, Option<u64>), Time>,
 }
 
-/// Also gives each member its version and its last start.
+/// Returns the problems, the timeline, the leaders and the settings that `marks` show. This also
+/// records each member's version and last start in `roster`.
 pub(crate) fn replay(
     mut marks: Vec<FactMark>,
     is_complete: bool,
@@ -126,8 +127,9 @@ pub(crate) fn replay(
 ) -> (Vec<LogProblem>, Vec<LogEvent>, Vec<Leader>, Settings) {
     let mut throwaways = Throwaways::default();
     marks.retain_mut(|FactMark { writer, span, fact }| {
-        roster.by_writer[*writer]
-            .is_some_and(|attribution| throwaways.admit(attribution.log, fact, span.first))
+        roster.by_writer[*writer].is_some_and(|attribution| {
+            throwaways.filter(attribution.log, fact, span.first) == FactUse::Keep
+        })
     });
     let mut history = History {
         options,
@@ -180,14 +182,14 @@ impl History<'_> {
         let time = span.first;
         let state = self.processes[member].state;
         self.follow_defragmentation(member, fact, time);
-        // The log begins while the member runs.
+        // These facts without a start show that the log begins while the member runs.
         if state == State::Unknown
             && matches!(fact, LogFact::Working | LogFact::Leader(_) | LogFact::Signal(_))
         {
             self.processes[member].lineage = Lineage::HasData;
         }
         match *fact {
-            // These could be from different processes, so they prove no state.
+            // Ignore these for an unknown member, because they could be from different processes.
             LogFact::Start { .. }
             | LogFact::Settings(_)
             | LogFact::Ready
@@ -207,7 +209,8 @@ impl History<'_> {
                 self.count_stop(member, name, span);
                 self.stop(member, format!("was stopped by {name}"), span);
             }
-            // A failed start also closes the server, before it logs its error.
+            // Count this as a stop only while serving, because a failed start also closes the
+            // server, before it logs its error.
             LogFact::Closing if state == State::Serving => {
                 self.stop(member, "stopped".into(), span)
             }
@@ -275,12 +278,13 @@ impl History<'_> {
         self.processes[member].lineage.see_leader(sighting);
         self.leaders.was_reset |= sighting.term < previous && !sighting.is_coarse;
         self.leaders.add(sighting, span, self.processes[member].is_starting());
-        // In a mixed log of 3.4, a start has only an ID, and the record of readiness only a name.
+        // In a mixed log, treat a leader as the end of a planned stop. The record of readiness
+        // cannot do that in 3.4, where it has only a name, and a start has only an ID.
         if self.roster.interleaved && self.processes[member].is_starting() {
             self.processes[member].is_down_on_purpose = false;
         }
-        // After a partition, the old connections can resume without a record. It is over when both
-        // sides have learned of the same new term.
+        // End a partition when both sides have learned of the same new term, because the old
+        // connections can resume without a record.
         let is_in_term = |member: usize| self.processes[member].term == sighting.term;
         self.episodes.end(span.first, |episode| match episode.symptom.subject {
             ProblemSubject { kind: CauseId::NoLeader, .. } => episode.member == member,
@@ -298,19 +302,21 @@ impl History<'_> {
     fn membership(&mut self, member: usize, change: EventKind, id: Option<u64>, span: &LogSpan) {
         let time = span.first;
         if let (EventKind::Removed, Some(id)) = (change, id) {
-            // The removed member can close its connections before this one applies the change.
+            // Excuse the problems that the removal caused. The removed member can close its
+            // connections before this one applies the change.
             self.episodes.excuse(|episode| {
                 let ProblemSubject { kind, peer, .. } = episode.symptom.subject;
                 let is_exit = (kind, episode.phase) == (CauseId::RemovedMember, ProblemPhase::Exit)
                     && episode.member != member
                     && self.roster.find(id) == Some(episode.member)
                     && !self.processes[member].is_starting();
-                (peer == Some(id) && kind != CauseId::Eviction || is_exit)
-                    && time.since(episode.span.first) <= MAX_SKEW
+                let is_about_removed = peer == Some(id) && kind != CauseId::Eviction;
+                (is_about_removed || is_exit) && time.since(episode.span.first) <= MAX_SKEW
             });
             self.end_link_problems(member, id, time);
         }
-        // A starting member replays old changes, and every member logs a new one.
+        // Report each change once. A starting member replays old changes, and every member logs a
+        // new one.
         let can_repeat = change == EventKind::Updated || id.is_none();
         if !self.processes[member].is_starting()
             && self
@@ -338,11 +344,11 @@ impl History<'_> {
                 && match subject.kind {
                     CauseId::ClusterIdMismatch => true,
                     CauseId::ClockDrift | CauseId::Eviction => false,
-                    // A received connection has only an address.
+                    // Match by address, because an incoming connection has no member ID.
                     kind if kind.is_in(CauseGroup::Tls) && subject.peer.is_none() => {
                         self.roster.are_peer_hosts(&episode.symptom.addresses, peer)
                     }
-                    // A restore gives the peer a new ID.
+                    // Also match the peer's other IDs, because a restore gives the peer a new ID.
                     _ => subject.peer.is_some_and(|id| self.roster.is_same(id, peer)),
                 }
         });
@@ -350,6 +356,7 @@ impl History<'_> {
 
     fn symptom(&mut self, member: usize, symptom: &Symptom, span: &LogSpan) {
         let ProblemSubject { kind, peer, .. } = symptom.subject;
+        // Report an eviction only after a forced start, and only if no removal explains it.
         if kind == CauseId::Eviction
             && (!self.processes[member].is_forced || self.was_removed(peer))
         {
@@ -357,13 +364,14 @@ impl History<'_> {
         }
         match (kind, symptom.proof) {
             (CauseId::NotJoined, _) if self.is_receiving(member) => return,
-            // The sender of a snapshot may be gone.
+            // End the transfer of a snapshot, because its sender may be gone.
             (CauseId::UnreachablePeer, Proof::Direct) | (CauseId::NoLeader, _) => {
                 self.end_transfer(member)
             }
             _ => {}
         }
         let process = &mut self.processes[member];
+        // Ignore the errors that an ending process causes itself.
         let is_side_effect =
             matches!(kind, CauseId::UnreachablePeer | CauseId::NotJoined | CauseId::UnknownError);
         if is_side_effect && member < self.roster.known && process.is_ending(span.last) {
@@ -371,14 +379,16 @@ impl History<'_> {
         }
         let mut span = span.clone();
         if kind == CauseId::UnreachablePeer || kind.is_in(CauseGroup::Tls) {
-            let is_removed = self
+            let is_peer_removed = self
                 .changes
                 .get(&(EventKind::Removed, peer))
                 .is_some_and(|time| span.last.since(*time) < MAX_LAG);
             let active = peer.and_then(|peer| process.links.get(&peer));
-            let is_stale = symptom.proof == Proof::Periodic
+            // A failed probe can be older than the link that has just become active. Hold it back,
+            // and report it only if another failure follows.
+            let may_predate_link = symptom.proof == Proof::Periodic
                 && active.is_some_and(|since| span.last.since(*since) < MAX_PROBE_AGE);
-            if is_removed {
+            if is_peer_removed {
                 return;
             }
             if symptom.proof == Proof::Periodic
@@ -387,7 +397,7 @@ impl History<'_> {
             {
                 span.merge(&earlier);
             }
-            if is_stale {
+            if may_predate_link {
                 process.doubtful_probes.insert(symptom.subject, span);
                 return;
             }
@@ -401,6 +411,8 @@ impl History<'_> {
         if process.is_starting() && failure > process.join_failure {
             process.set_join_failure(failure, &mut self.events);
         }
+        // A starting member replays old alarms. A peer is expected to be down while it joins, and
+        // after a planned stop.
         let is_expected = match kind {
             CauseId::QuotaExceeded | CauseId::Divergence => process.is_starting(),
             CauseId::UnreachablePeer if peer.is_some_and(|id| self.joining.contains(&id)) => true,

@@ -63,7 +63,8 @@ impl LoggedSettings {
         let mut lines = String::new();
         for (name, FieldValue(value)) in known.all() {
             let name = if name == "quota-size-bytes" { "quota-backend-bytes" } else { name };
-            // etcd leaves the first empty once it has data, and the second before 3.5.
+            // Ignore these if they are empty. etcd leaves the first empty once it has data, and the
+            // second before 3.5.
             let is_omitted =
                 value.is_empty() && matches!(name, "initial-cluster" | "auto-compaction-mode");
             if !is_omitted && let Some(index) = names().position(|known| known == name) {

@@ -34,6 +34,7 @@ impl EventKind {
 
 /// Returns whether a process began soon after an earlier one, and has the same rows in `events`.
 fn is_repetition(events: &[LogEvent], earlier: &[usize], later: &[usize]) -> bool {
+    // Ignore the text of an election, whose term differs each time.
     let text = |row: &usize| {
         let event = &events[*row];
         (event.kind != EventKind::Election).then_some(&event.text)
@@ -75,6 +76,7 @@ pub(crate) fn fold_loops(mut events: Vec<LogEvent>) -> Vec<LogEvent> {
         if !has_failed {
             events[first].kind = EventKind::CrashLoop;
         }
+        // A count of 0 marks a row for removal below.
         rows.iter().for_each(|row| events[*row].span.count = 0);
         events[first].span.count = repeats.len() as u64;
     }

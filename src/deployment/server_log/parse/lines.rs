@@ -63,7 +63,7 @@ pub(crate) fn for_each_line(
 
 /// Adds bytes to an incomplete line, unless that line is already too long.
 fn append(partial: &mut Vec<u8>, bytes: &[u8]) {
-    // A power loss or logrotate's `copytruncate` leaves zeros before a line.
+    // Skip the zeros that a power loss or logrotate's `copytruncate` leaves before a line.
     let zeros = bytes.iter().take_while(|byte| **byte == 0).count();
     if partial.len() <= MAX_LINE_BYTES {
         partial.extend_from_slice(&bytes[zeros..]);
@@ -104,7 +104,7 @@ fn clean(mut line: &[u8]) -> Cow<'_, str> {
     while let [rest @ .., b'\r'] | [0, rest @ ..] = line {
         line = rest;
     }
-    // `from_utf8` is several times faster than the lossy conversion.
+    // Try `from_utf8` first, which is several times faster than the lossy conversion.
     let text = str::from_utf8(line).map_or_else(|_| String::from_utf8_lossy(line), Cow::Borrowed);
     if memchr::memchr(0x1b, line).is_none() {
         return text;

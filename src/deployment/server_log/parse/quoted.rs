@@ -163,14 +163,15 @@ impl Search {
         let Some((frame, outer)) = self.frames.split_last_mut() else { return false };
         let is_known_field = self.field.as_ref() == Some(&frame.name);
         let is_line = if holds_record(text) {
-            // Some collectors keep the original line in a second field.
+            // Skip a repeated text, because some collectors keep the original line in a second
+            // field.
             if !is_known_field && self.pending.last().is_some_and(|last| last.text == text) {
                 return true;
             }
             self.field = Some(frame.name.clone());
             true
         } else {
-            // Loki pairs each line with a timestamp in an array.
+            // Exclude numbers, because Loki pairs each line with a timestamp in an array.
             (is_known_field
                 || USUAL_FIELDS.iter().any(|usual| usual.eq_ignore_ascii_case(&frame.name)))
                 && !text.bytes().all(|byte| byte.is_ascii_digit())
@@ -200,7 +201,8 @@ impl Search {
         fields.push('}');
         if start == self.pending.len() && LogRecord::parse(&fields).is_some() {
             self.push(fields, line);
-            // etcd has fields such as `host` too.
+            // The object is etcd's own record. Use its labels only if they name a Pod, because etcd
+            // has fields such as `host` too.
             labels = if labels.has_pod() { labels } else { Labels::default() };
         }
         self.pending[start..].iter_mut().for_each(|line| line.labels.fill(&labels));
@@ -216,7 +218,8 @@ impl Search {
     }
 
     pub(crate) fn limit_memory(&mut self) {
-        // Only an array is between two entries. An object gets more room to reach its labels.
+        // Allow twice the memory inside an object, whose labels may still follow. In an array, the
+        // search is between two entries.
         let factor = if self.frames.last().is_some_and(|frame| frame.is_array) { 1 } else { 2 };
         if self.pending_bytes > factor * MAX_PENDING_BYTES {
             self.release();
@@ -277,6 +280,7 @@ impl Table {
 
     /// Returns the cells of a row, unless the next line continues it.
     pub(crate) fn split(&mut self, line: &str) -> Option<Vec<String>> {
+        // An odd number of quotes opens a quoted cell, or closes the one that is open.
         let is_open = self.is_continued() != (line.matches('"').count() % 2 == 1);
         self.row.extend([line, "\n"]);
         if is_open && self.row.len() <= MAX_LINE_BYTES {

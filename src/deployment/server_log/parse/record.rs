@@ -180,7 +180,8 @@ impl<'a> LogRecord<'a> {
             "transport" => is_one_of(&["listener"]),
             "version" => is_one_of(&["downgrade.", "manager.", "monitor."]),
             "pkg" | "compactor" | "discovery" => self.format == RecordFormat::Capnslog,
-            // The raft module and etcd's client share this directory name.
+            // Decide by the file name, because the raft module and etcd's client share this
+            // directory name.
             "v3" => is_one_of(&["raft.", "node.", "log.", "log_unstable."]),
             // `ekd`
             _ => file.contains(".rs:"),
@@ -204,7 +205,8 @@ impl<'a> LogRecord<'a> {
         let [error, panic, reason] = self.fields.get(["error", "panic", "reason"]);
         let cause = [error, panic, reason].into_iter().find(|cause| !cause.is_empty());
         let cause = cause.unwrap_or_default().text();
-        // A failed health check lists the passed checks too.
+        // Keep the cause whole, unless it is a failed health check, which lists the passed checks
+        // too.
         if !cause.starts_with("[+]") && !cause.starts_with("[-]") {
             return cause;
         }

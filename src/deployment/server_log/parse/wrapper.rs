@@ -113,12 +113,14 @@ impl Unwrapper {
                 && line.trim_ascii_start().starts_with('"')
                 && let Ok(text) = serde_json::from_str::<String>(line.trim_end_matches([',', ' ']))
             {
-                // `jq` prints this without `-r`, and Ansible prints a list of such strings.
+                // Unquote a line that is one JSON string. `jq` prints such lines without `-r`, and
+                // Ansible prints a list of them.
                 return self.unwrap(text.trim_end(), prefix, 1, visit);
             } else if !self.table_row(line) {
                 return self.unwrap(line, prefix, 0, visit);
             }
         }
+        // The line belongs to an export, but completed no log line.
         if self.search.count == before {
             visit(
                 prefix,
@@ -133,7 +135,8 @@ impl Unwrapper {
             self.table = Table::of_row(line);
         }
         let Some(table) = &mut self.table else { return false };
-        // A record whose quotes are not doubled only has a prefix.
+        // This is no table row if the record's quotes are not doubled. The record then only has a
+        // prefix.
         if line.contains("{\"level\"") {
             return false;
         }
@@ -190,10 +193,11 @@ impl Unwrapper {
             if text.starts_with('{') {
                 return self.envelope(text, prefix, depth, visit);
             }
-            // syslog's escape for the tabs of the console format and of stack traces
+            // Undo syslog's escape for the tabs of the console format and of stack traces.
             if !prefix.program.is_empty() && text.contains("#011") {
                 return self.unwrap(&text.replace("#011", "\t"), prefix, depth + 1, visit);
             }
+            // In the CRI format, `P` marks a partial line, and `F` its final part.
             if let ("stderr" | "stdout", rest) = split_word(text)
                 && let (tag @ ("P" | "F"), part) = split_word(rest)
             {
@@ -271,7 +275,8 @@ impl<'a> LinePrefix<'a> {
             self.stamp.get_or_insert(stamp);
             let (host, after_host) = split_word(rest);
             let (tag, message) = split_word(after_host);
-            // Without a PID, `fatal error:` would look like a host and a program.
+            // Accept a tag without a PID only in these cases, or `fatal error:` would look like a
+            // host and a program.
             let is_tag = tag.ends_with("]:")
                 || tag == "etcd:"
                 || tag.ends_with(':') && matches!(stamp, Stamp::Yearless { .. });
@@ -312,7 +317,10 @@ pub(crate) fn logrus_message(text: &str) -> Option<(&str, &str)> {
 
 /// Returns the text and the time of an entry of Docker, which splits long lines.
 fn docker_entry(text: &str) -> Option<[FieldValue<'_>; 2]> {
-    let mut entry = text.starts_with(r#"{"log":""#).then_some([FieldValue::default(); 2])?;
+    if !text.starts_with(r#"{"log":""#) {
+        return None;
+    }
+    let mut entry = [FieldValue::default(); 2];
     for (name, value) in ObjectMembers(text) {
         match name {
             "log" => entry[0] = value,
@@ -342,7 +350,8 @@ fn section_source(line: &str) -> Option<String> {
     Some(file_family(file))
 }
 
-/// A collector can add its fields to the record itself. It then reorders them, or appends an object.
+/// Visits a record, with the Pod that a collector has added to the record's fields as its source.
+/// Such a collector reorders the fields, or appends an object.
 fn visit_record(text: &str, record: LogRecord<'_>, prefix: LinePrefix<'_>, visit: Visit<'_>) {
     let is_rewritten = record.fields.0.len() == text.len() || text.ends_with("}}");
     if is_rewritten

@@ -28,7 +28,7 @@ impl UncommittedEnd {
         if is_committed && self.first.is_none() {
             return true;
         }
-        // A removed member could never start again.
+        // Stop at an uncommitted removal of this member, which could otherwise never start again.
         if let Ok(Some(conf)) = entry::conf(entry)
             && conf.kind == ConfChangeType::RemoveNode
             && conf.node == self.own_id

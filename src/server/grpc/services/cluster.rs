@@ -45,7 +45,7 @@ async fn add(
     let now = unix_time().as_secs();
     let change =
         MemberRequest::Add { peer_urls: request.peer_ur_ls, learner: request.is_learner, now };
-    // etcd reports invalid URLs before it looks at the caller.
+    // As in etcd, report invalid URLs before checking the caller.
     if let Err(invalid @ members::MembershipRefused::BadUrls) =
         local.node.validate_member_change(&change)
     {

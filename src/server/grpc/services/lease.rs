@@ -73,14 +73,14 @@ async fn time_to_live(
 ) -> Result<LeaseTimeToLiveResponse, Refused> {
     let LeaseTimeToLiveRequest { id, keys: with_keys } = request;
     if !local.node.has_leader() {
-        // etcd waits one request timeout for a leader.
+        // As in etcd, wait one request timeout for a leader.
         tokio::time::sleep(REQUEST_TIMEOUT).await;
         return Err(texts::NO_LEADER);
     }
     let keys = if with_keys { Some(keys(&local, &call, id).await?) } else { None };
     let header = Some(local.node.header_now());
     let left = local.node.lessor().left(id, Instant::now());
-    // etcd reports a missing lease as a TTL of -1, not as an error.
+    // As in etcd, report a missing lease as a TTL of -1, not as an error.
     Ok(match left {
         Some(left) => LeaseTimeToLiveResponse {
             header,

@@ -149,7 +149,8 @@ impl WatchStream<'_> {
                 Some(RequestUnion::CreateRequest(create)) => {
                     match authorize(local, self.call, create) {
                         Ok(()) => hub.create(stream, create, &view),
-                        // Clients match this format to decide whether to log in again.
+                        // Keep this format, because clients match it to decide whether to log in
+                        // again.
                         Err(Refused { code, text }) => {
                             hub.refuse(
                                 stream,

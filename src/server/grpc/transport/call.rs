@@ -42,7 +42,7 @@ pub struct ServerCall {
     pub(crate) via_gateway: bool,
 }
 
-// The headers hold the caller's token.
+// Omit the headers, which hold the caller's token.
 debug_only!(ServerCall: method, streams, deadline, peer);
 
 impl ServerCall {

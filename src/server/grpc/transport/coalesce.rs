@@ -73,7 +73,7 @@ impl<T: AsyncWrite + Unpin> Coalescing<T> {
         self.held.advance(held);
         if self.held.is_empty() {
             if self.held.try_reclaim(16 * MAX_HELD_BYTES) {
-                // An idle connection must not keep a large buffer.
+                // Free the buffer, so that an idle connection does not keep it.
                 self.held = BytesMut::new();
             }
             if let Some(wait) = self.wait.take() {

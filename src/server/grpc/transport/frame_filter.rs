@@ -80,7 +80,7 @@ impl FrameFilter {
             self.remaining -= count;
         }
         if self.input.is_empty() {
-            // An idle connection must not keep a buffer.
+            // Free the buffer, so that an idle connection does not keep it.
             self.input = BytesMut::new();
         }
     }

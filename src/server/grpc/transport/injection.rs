@@ -71,7 +71,8 @@ fn delay_request<S: Admit>(
     Box::pin(async move {
         let interrupt = started.interrupt();
         let wait = async {
-            // An unread request would use up the flow-control window of the connection's other calls.
+            // Read the request now, or it would use up the flow-control window of the connection's
+            // other calls.
             if !started.call.streams {
                 started.messages.read_ahead().await;
             }

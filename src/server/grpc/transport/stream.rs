@@ -303,7 +303,7 @@ async fn drive(shared: Rc<Shared>, streams: Rc<Streams>, mut handler: Handler) {
         shared.handler.set(Some(cx.waker().clone()));
         streams.end.borrow().clone().map_or(Poll::Pending, |status| Poll::Ready(Err(status)))
     });
-    // A panic must end the call too, or its client would wait forever.
+    // Catch a panic and end the call, or its client would wait forever.
     let outcome = AssertUnwindSafe(run).catch_unwind().await;
     let outcome = outcome.unwrap_or_else(|_| Err(Refused::unknown("the handler panicked")));
     shared.observed.report(|observer| observer.ended(outcome.as_ref().err()));

@@ -49,7 +49,7 @@ where
     let tracker = CallTracker::new(&state, &call);
     let observed = messages.observed.clone();
     let responder = Responder { tracker, observed, content_type, gzip, on_deadline };
-    // The request usually arrives together with its headers.
+    // Try without waiting first, because the request usually arrives together with its headers.
     if let Some(message) = messages.next().now_or_never() {
         return handle(handler, call, message, responder);
     }
@@ -85,7 +85,8 @@ where
         if responder.on_deadline == OnDeadline::DropHandler { call.deadline } else { None };
     let work = handler(Rc::clone(&responder.tracker.state), call, request);
     let finish = move |reply: Result<R, Refused>| responder.finish(reply.map(R::into));
-    // An async block would store `work` twice: as a capture and as the awaited future.
+    // Use combinators, because an async block would store `work` twice: as a capture and as the
+    // awaited future.
     match deadline {
         None => Box::pin(work.map(finish)),
         Some(at) => Box::pin(

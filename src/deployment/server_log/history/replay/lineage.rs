@@ -39,7 +39,7 @@ impl Lineage {
             (StartStep::NewWal, Self::HasData) => {
                 *self = Self::Lost { old_term: term, first_leader: None };
             }
-            // The data may be back.
+            // The member found a WAL again, so its data may have been restored.
             (StartStep::ExistingWal, Self::Lost { .. }) => *self = Self::HasData,
             _ => {}
         }
@@ -64,7 +64,9 @@ impl History<'_> {
         let process = &mut self.processes[member];
         let lineage = std::mem::replace(&mut process.lineage, Lineage::HasData);
         let Lineage::Lost { old_term, first_leader: Some(leader) } = lineage else { return };
-        // Terms never fall within one cluster. A member that joins can meet its old term again.
+        // The cluster is new if this member won the election, or if the term fell, which it never
+        // does within one cluster. An equal term counts only with the state `new`, because a member
+        // that joins can meet its old term again.
         let is_new_cluster = leader.is_win
             || match self.settings.value(member, "initial-cluster-state") {
                 Some("new") => leader.term <= old_term.max(FIRST_TERM),

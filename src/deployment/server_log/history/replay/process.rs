@@ -71,7 +71,8 @@ impl History<'_> {
         span: &LogSpan,
     ) {
         let state = self.processes[member].state;
-        if !matches!(state, State::Starting(earlier) if earlier < step) {
+        let continues_start = matches!(state, State::Starting(earlier) if earlier < step);
+        if !continues_start {
             let follows_gap = self.follows_gap(member, span.first);
             if follows_gap {
                 let subject = ProblemSubject::new(CauseId::UnloggedStop, None);
@@ -105,7 +106,7 @@ impl History<'_> {
 
     pub(super) fn ready(&mut self, member: usize, time: Time) {
         let process = &mut self.processes[member];
-        // A stopping process can still log that it is ready.
+        // Ignore this after a stop, because a stopping process can still log that it is ready.
         if process.state == State::Stopped {
             return;
         }
@@ -124,12 +125,13 @@ impl History<'_> {
             let is_evicted = kind == CauseId::Eviction
                 && peer.and_then(|id| self.roster.find(id)) == Some(member);
             let blocks_start = matches!(kind, LockedData | NoLeader | NotJoined);
-            episode.member == member && (episode.phase != ProblemPhase::Running || blocks_start)
-                || is_evicted
+            let is_about_start = episode.phase != ProblemPhase::Running || blocks_start;
+            (episode.member == member && is_about_start) || is_evicted
         });
     }
 
-    /// A leader sends the snapshot, so the member's earlier attempts to join were only too early.
+    /// Notes that a leader sends a snapshot. This excuses a starting member's earlier failures to
+    /// join, unless the transfer keeps failing.
     pub(super) fn begin_transfer(&mut self, member: usize, time: Time) {
         self.update_start(member, |start| start.transfers += 1);
         let process = &self.processes[member];
@@ -150,7 +152,7 @@ impl History<'_> {
     }
 
     pub(super) fn follow_defragmentation(&mut self, member: usize, fact: &LogFact, time: Time) {
-        // These records do not name their member, so a mixed log cannot pair them.
+        // Do not follow it in a mixed log, because these records do not name their member.
         let can_begin = !self.roster.interleaved && !self.options.is_late(time);
         let since = &mut self.roster.members[member].defragmenting_since;
         match fact {
@@ -173,7 +175,8 @@ impl History<'_> {
         process.state = State::Stopped;
         process.is_down_on_purpose = true;
         process.down_at = Some(span.first);
-        // With inexact clocks, the peers seem to notice the stop before it happens.
+        // Explain the peers' earlier problems by this stop. With inexact clocks, the peers seem to
+        // notice the stop before it happens.
         self.episodes.expect(|episode| {
             let ProblemSubject { kind, peer, .. } = episode.symptom.subject;
             kind == CauseId::UnreachablePeer
@@ -185,14 +188,14 @@ impl History<'_> {
     }
 
     pub(super) fn exit(&mut self, member: usize, exit: &LoggedExit, span: &LogSpan) {
-        let is_echo = self.processes[member].is_ending(span.first)
-            && (matches!(
-                exit.source,
-                ExitSource::Panic | ExitSource::Starter | ExitSource::Systemd
-            ) || ECHOES.iter().any(|echo| exit.detail.starts_with(echo)));
+        let can_repeat_exit =
+            matches!(exit.source, ExitSource::Panic | ExitSource::Starter | ExitSource::Systemd)
+                || ECHOES.iter().any(|echo| exit.detail.starts_with(echo));
+        let is_echo = self.processes[member].is_ending(span.first) && can_repeat_exit;
         let phase = match (self.processes[member].state, exit.source) {
             (State::Exited, _) if is_echo => return,
-            // After a clean stop, etcd sends the signal to itself again.
+            // Ignore systemd's report of the signal that etcd sends to itself again after a clean
+            // stop.
             (State::Stopped, ExitSource::Systemd) if !exit.detail.contains("KILL") => return,
             (State::Starting(StartStep::Process), _) => ProblemPhase::FailedStart,
             (State::Starting(_), _) if exit.kind != CauseId::InvalidSettings => {
@@ -218,6 +221,8 @@ impl History<'_> {
         if exit.kind == CauseId::RemovedMember {
             let id = self.roster.members[member].id.map(|id| id.0);
             if !self.was_removed(id) {
+                // No member logged a removal. Blame the peer that had `--force-new-cluster`, if
+                // there is exactly one.
                 let forced = (0..self.roster.known)
                     .filter(|other| *other != member && self.processes[*other].is_forced);
                 let cluster = |index: usize| self.roster.members[index].cluster_id;
@@ -233,7 +238,7 @@ impl History<'_> {
                 return;
             }
         }
-        // etcd can log an error, and then exit with the same one.
+        // Report the error once if etcd logged it and then exited with it.
         self.episodes.excuse(|episode| {
             let cause =
                 episode.symptom.detail.as_deref().and_then(|detail| detail.rsplit_once(": "));
@@ -242,7 +247,7 @@ impl History<'_> {
                     Excerpt::new(&exit.detail, TextOrigin::Unknown).ends_with(cause)
                 })
         });
-        // The previous process logged no stop, because it still holds the port.
+        // Do not report a missing stop if the previous process still runs and holds the port.
         if exit.detail.contains("address already in use") {
             self.episodes.excuse(|episode| {
                 episode.member == member && episode.symptom.subject.kind == CauseId::UnloggedStop
@@ -267,7 +272,7 @@ impl History<'_> {
         let own = (member, &self.roster.members[member]);
         let changes = self.settings.update(own, process.starts, logged, span);
         process.lineage.change_settings(&changes);
-        // Someone restarted the member to change it.
+        // Do not count a restart that changed the member, because someone intended it.
         if !changes.is_empty() {
             process.restarts.excuse();
         }
@@ -283,7 +288,8 @@ impl History<'_> {
         else {
             return;
         };
-        // In a rolling restart, the members take turns, and each waits until the others are back.
+        // Do not count a rolling restart, in which the members take turns, and each waits until the
+        // others are back.
         let others = || members.iter().filter_map(|member| member.last_start.as_ref());
         let is_rolling = start.ready.is_some_and(|ready| others().any(|other| other.time > ready))
             && others().all(|other| other.ready.is_some() && other.stopped < Some(start.time));
