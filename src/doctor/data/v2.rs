@@ -3,7 +3,7 @@
 use super::evidence::DataEvidence;
 use crate::base::text::shell::quote;
 use crate::doctor::upgrade::TURN_OFF_V2_API;
-use crate::inspect::verify::{FindingCause, Severity};
+use crate::inspect::verify::{Finding, FindingCause, Severity};
 use crate::recovery::{Depth, Error, RecoveryInput};
 
 /// The number of paths that a message names.
@@ -26,21 +26,25 @@ impl V2Content {
         }
         let evidence = DataEvidence::gather(input, Depth::WithoutReplay)?;
         let database = evidence.directory.as_ref().map(|directory| directory.database());
-        let mut faults = evidence.findings().filter(|finding| {
-            finding.severity >= Severity::Unread
-                && Some(&finding.file) != database.as_ref()
-                && !matches!(finding.cause, FindingCause::WalEnd | FindingCause::Membership(_))
-        });
-        match (faults.next(), &evidence.start_files) {
-            (None, Some(files)) => Ok(Self {
-                in_store: !files.v2_content.is_empty(),
-                in_wal: evidence.wal.last_unconvertible_v2 > files.snap_index,
-            }),
-            (Some(finding), _) => {
-                Err(Error::Unchecked(format!("{}: {}", finding.file.display(), finding.what)))
-            }
-            (None, None) => Err(Error::NoWal(input.path.to_owned())),
+        let may_hide_v2_data = |finding: &Finding| {
+            // The database holds no v2 data.
+            let is_in_database = Some(&finding.file) == database.as_ref();
+            // These causes do not say that a stored record is unreadable. `WalEnd` is about entries
+            // that the WAL lacks, and `Membership` is about the list of members.
+            let is_exempt =
+                matches!(finding.cause, FindingCause::WalEnd | FindingCause::Membership(_));
+            finding.severity >= Severity::Unread && !is_in_database && !is_exempt
+        };
+        if let Some(finding) = evidence.findings().find(|finding| may_hide_v2_data(finding)) {
+            return Err(Error::Unchecked(format!("{}: {}", finding.file.display(), finding.what)));
         }
+        let Some(files) = &evidence.start_files else {
+            return Err(Error::NoWal(input.path.to_owned()));
+        };
+        Ok(Self {
+            in_store: !files.v2_content.is_empty(),
+            in_wal: evidence.wal.last_unconvertible_v2 > files.snap_index,
+        })
     }
 }
 
