@@ -174,7 +174,10 @@ pub fn open(
         return Err(OpenError::Short { file, offset: at.offset, last, least });
     }
     let mut end = if in_last(summary.end) { summary.end.offset } else { 0 };
-    if end == 0 && summary.metadata_bytes.is_none() {
+    // A last segment without a valid record gets a new header below. That needs the metadata of an
+    // earlier segment, so fail if there is none.
+    let lacks_header = end == 0;
+    if lacks_header && summary.metadata_bytes.is_none() {
         let at = Position { segment: files.len() - 1, offset: 0 };
         return Err(unreadable(&wal, at, "the segment has no header".to_owned()));
     }
@@ -209,7 +212,7 @@ pub fn open(
         segment: name,
         offset: 0,
     };
-    if end == 0 {
+    if lacks_header {
         // Restore the missing header. Without it, the log becomes unreadable once the older
         // segments are purged. etcd does not make this repair.
         let mut header = Vec::new();
