@@ -76,9 +76,13 @@ impl Url {
         let mut items = Vec::new();
         let mut start = 0;
         for (comma, _) in text.match_indices(',') {
+            // In `http://u:pa,ss@host:1`, the comma is part of the password: an `@` follows before
+            // the next URL starts, and `pa` is not a port.
+            let item = &text[start..comma];
             let before_next_scheme = text[comma..].split("://").next().unwrap_or_default();
-            if !(before_next_scheme.contains('@') && ends_in_password(&text[start..comma])) {
-                items.push(&text[start..comma]);
+            let is_in_password = before_next_scheme.contains('@') && ends_in_password(item);
+            if !is_in_password {
+                items.push(item);
                 start = comma + 1;
             }
         }

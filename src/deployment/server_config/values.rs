@@ -41,7 +41,8 @@ pub(crate) struct FlagValues {
     /// The flags that `ekd start` has taken from its last start.
     pub(crate) remembered: Vec<Flag>,
     pub(crate) ignored: Vec<IgnoredSetting>,
-    /// These are apart, because the variables of `ekd run` can be meant for its command.
+    /// The variables that look like misspelled flags. They are separate from `ignored`, because
+    /// under `ekd run` they may be meant for the child command.
     pub(crate) misspelled_variables: Vec<IgnoredSetting>,
     pub(crate) warnings: Vec<String>,
     pub(crate) notes: Vec<String>,
@@ -109,9 +110,11 @@ impl FlagValues {
         self.warnings.push(warning);
     }
 
-    /// Records that `value` of `flag` does not apply, if that can do harm. Returns whether it can.
+    /// Adds an unused `value` of `flag` to `ignored`, if ignoring the value can do harm. Returns
+    /// whether the value was added.
     pub(crate) fn ignore(&mut self, flag: Flag, value: &str, text: &str) -> bool {
-        // `access_lists` has already rejected a list that is lost.
+        // Skip the access lists. Ignoring one is an error if that would admit more clients, and
+        // `access_lists` has already checked for that.
         if ACCESS_LISTS.contains(&flag) {
             return false;
         }

@@ -91,25 +91,25 @@ impl ServerNode {
         }
         let linearizable = self.linearizable().await;
         let state = self.cluster_state();
-        let change = match (&action, linearizable) {
+        match (&action, linearizable) {
             // As in etcd, only log a failure to cancel.
             (DowngradeChange::Cancel, Err(error)) => {
                 tracing::warn!(%error, "failed to cancel downgrade");
-                None
             }
             (_, Err(error)) => return Err(error.into()),
-            // As in etcd, canceling writes no entry unless a downgrade is in progress.
-            (DowngradeChange::Cancel, Ok(())) => state.cluster.downgrade().map(|_| None),
+            (DowngradeChange::Cancel, Ok(())) => {
+                // As in etcd, canceling writes no entry unless a downgrade is in progress.
+                if state.cluster.downgrade().is_some() {
+                    self.change_cluster(ClusterChange::Downgrade(None)).await?;
+                }
+            }
             (DowngradeChange::Validate(target), Ok(())) => {
                 validate_target(&state.cluster, self.release(), target)?;
-                None
             }
             (DowngradeChange::Enable(target), Ok(())) => {
-                Some(Some(validate_target(&state.cluster, self.release(), target)?))
+                let target = validate_target(&state.cluster, self.release(), target)?;
+                self.change_cluster(ClusterChange::Downgrade(Some(target))).await?;
             }
-        };
-        if let Some(target) = change {
-            self.change_cluster(ClusterChange::Downgrade(target)).await?;
         }
         let version = state.cluster.version().ok_or(DowngradeRefused::NoVersion)?;
         Ok(format!("{}.{}", version.major, version.minor))

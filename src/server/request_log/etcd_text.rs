@@ -1,6 +1,7 @@
 //! Prints a KV request as etcd 3.7 does in `request content`, with sizes in place of values.
 //!
-//! etcd mixes two text formats. A message from which it removes a value has the old one:
+//! etcd uses two text formats. It prints a message in the old format if it replaces that
+//! message's value with a size. It prints all other messages in the current format.
 //!
 //! ```text
 //!  current   key:"é\x01" limit:3           UTF-8, and hex escapes
@@ -44,7 +45,7 @@ impl Fields {
         if value == T::default() { self } else { self.always(name, value) }
     }
 
-    /// Prints the number of a variant that the schema lacks.
+    /// Prints an enum field by name, or by number if the schema lacks the variant. Omits 0.
     fn variant<E: TryFrom<i32>>(
         self,
         name: &str,
