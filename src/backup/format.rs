@@ -223,8 +223,10 @@ pub(super) struct Mark {
     pub(super) time: i64,
     #[prost(int64, tag = "2")]
     pub(super) revision: i64,
+    /// The mark comes from a linearizable read, so the cluster had no later revision at `time`.
     #[prost(bool, tag = "3")]
     pub(super) confirmed: bool,
+    /// The times of the revisions since the previous confirmed mark are unknown.
     #[prost(bool, tag = "4")]
     pub(super) catch_up: bool,
 }

@@ -9,10 +9,11 @@ use super::{BackupCatalog, BackupKeyring, BackupListing, Error, OnProgress};
 use crate::inspect::hashkv_after_compaction;
 
 impl BackupCatalog {
-    /// Checks only the digests of a chain that `keyring` cannot decrypt.
+    /// Replays every chain and compares its hashes with the server's. If `keyring` cannot decrypt a
+    /// chain, only that chain's digests are checked.
     ///
-    /// Fails if there is an identity, but not for the newest encrypted chain. An older chain may
-    /// need a retired key.
+    /// Fails if `keyring` has an identity that cannot decrypt the newest encrypted chain. An older
+    /// chain does not cause this failure, because it may need a retired key.
     pub(crate) fn verify(
         &self,
         keyring: &BackupKeyring,
@@ -41,6 +42,7 @@ impl BackupCatalog {
                     Err(Error::Invalid(problem)) => {
                         listing.add(&chain, unusable(problem.to_string()), None);
                     }
+                    // Leave out a chain that only looks damaged because it was pruned meanwhile.
                     Err(Error::Damaged(_)) if self.is_pruned_since(index)? => {}
                     Err(Error::Damaged(problem)) => {
                         let problem = Some(problem.to_string());
@@ -50,7 +52,8 @@ impl BackupCatalog {
                 },
                 Err(Error::Identity(_)) => {
                     let extent = chain.scan(&progress)?;
-                    if extent.problem.is_none() || !self.is_pruned_since(index)? {
+                    let was_pruned = extent.problem.is_some() && self.is_pruned_since(index)?;
+                    if !was_pruned {
                         listing.add(chain, extent, None).checksums_only = true;
                     }
                 }

@@ -11,7 +11,8 @@ use crate::backup::format::{Header, Mark, Period, State, kind};
 use crate::backup::{BackupKeyring, BackupTime, Error};
 use crate::format::mvcc::KeyValue;
 
-/// After a longer time between two probes, arrival times are not trusted.
+/// A probe reads the cluster's revision and yields a confirmed mark. After a longer time than this
+/// between two probes, arrival times are not trusted.
 const MAX_PROBE_GAP: Duration = Duration::from_secs(3);
 const MAX_LISTED_PERIODS: usize = 32;
 
@@ -95,13 +96,13 @@ impl Part {
     /// Adds this part to the chain that ends with `head`, without the revisions that it already has.
     pub(super) fn seal(&self, head: &Header, keyring: &BackupKeyring) -> Result<Sealed, Error> {
         let source = &self.header;
-        let stored = head.state.revision;
-        let rows = match self.first_after(stored) {
-            Some((first, offset)) if first == stored + 1 => &self.rows[offset..],
-            None if self.last_revision() <= stored => &[],
+        let stored_revision = head.state.revision;
+        let rows = match self.first_after(stored_revision) {
+            Some((first, offset)) if first == stored_revision + 1 => &self.rows[offset..],
+            None if self.last_revision() <= stored_revision => &[],
             _ => {
                 let chain = &head.origin.name;
-                let next = stored + 1;
+                let next = stored_revision + 1;
                 return Err(Error::damaged(format!(
                     "the changes for {chain} lack revision {next}"
                 )));
@@ -109,11 +110,16 @@ impl Part {
         };
         let mut head = head.clone();
         add_marks(&mut head, &source.marks);
-        let hashed = head.state.hash.map_or(head.origin.revision - 1, |hash| hash.revision);
-        // Use the part's hash only if the chain does not end after the part, because its `rows_crc`
-        // would not fit.
-        let hash =
-            source.state.hash.filter(|it| it.revision > hashed && self.last_revision() >= stored);
+        // The part's hash and `rows_crc` are adopted together. That CRC would not cover any
+        // revisions that the chain has after the part.
+        let reaches_chain_end = self.last_revision() >= stored_revision;
+        let hash = source.state.hash.filter(|hash| {
+            let is_new = match head.state.hash {
+                Some(previous) => hash.revision > previous.revision,
+                None => hash.revision >= head.origin.revision,
+            };
+            is_new && reaches_chain_end
+        });
         let has_leases =
             source.leases_complete || !source.leases.is_empty() || !source.ended_leases.is_empty();
         if rows.is_empty() && !has_leases && hash.is_none() {
@@ -121,12 +127,14 @@ impl Part {
         }
         let Header { origin, sequence, link, mut state, marks, .. } = head;
         let rows_length = rows.len() as u64;
-        state.revision = stored.max(self.last_revision());
+        state.revision = stored_revision.max(self.last_revision());
         state.row_bytes += rows_length;
         state.index_lead = source.state.index_lead.or(state.index_lead);
-        match hash {
-            Some(_) => (state.hash, state.rows_crc) = (hash, source.state.rows_crc),
-            None => state.rows_crc = crc32c::crc32c_append(state.rows_crc, rows),
+        if hash.is_some() {
+            state.hash = hash;
+            state.rows_crc = source.state.rows_crc;
+        } else {
+            state.rows_crc = crc32c::crc32c_append(state.rows_crc, rows);
         }
         let kind = kind::CHANGES;
         let sequence = sequence + 1;
@@ -144,36 +152,47 @@ pub(super) fn add_marks(head: &mut Header, marks: &[Mark]) {
         if mark.time >= origin.time {
             add_mark(state, &mut head.marks, mark);
         } else if mark.revision > origin.revision {
-            // Move the mark to the snapshot's time as unconfirmed, because the cluster may have
-            // been further by then.
+            // This mark predates the snapshot, so `add_mark` raises its time. The cluster may have
+            // had a later revision at the new time, so the mark is no longer confirmed.
             add_mark(state, &mut head.marks, Mark { confirmed: false, ..mark });
         }
     }
 }
 
+/// Appends `mark`, and raises its time if necessary, so that times never decrease.
 fn add_mark(state: &mut State, marks: &mut Vec<Mark>, mut mark: Mark) {
     mark.time = mark.time.max(state.time);
     state.time = mark.time;
     if mark.confirmed {
-        let from = state.confirmed;
-        mark.catch_up |= BackupTime(mark.time).since(BackupTime(from.time)) > MAX_PROBE_GAP;
+        let previous = state.confirmed;
+        if BackupTime(mark.time).since(BackupTime(previous.time)) > MAX_PROBE_GAP {
+            mark.catch_up = true;
+        }
         state.confirmed = mark;
-        if mark.catch_up && mark.revision > from.revision {
-            match state.catch_ups.last_mut() {
-                Some(last) if last.to.revision == from.revision => last.to = mark,
-                _ => state.catch_ups.push(Period { from, to: mark }),
-            }
-        }
-        if state.catch_ups.len() > MAX_LISTED_PERIODS {
-            let oldest = state.catch_ups.remove(0);
-            state.catch_ups[0].from = oldest.from;
-        }
+        record_catch_up(&mut state.catch_ups, previous, mark);
         // Keep only the first and the last mark of an idle period, because they say everything
         // about it.
-        if matches!(marks[..], [.., first, _] if first.confirmed && first.revision == mark.revision)
+        if let [.., before_last, _] = marks[..]
+            && before_last.confirmed
+            && before_last.revision == mark.revision
         {
             marks.pop();
         }
     }
     marks.push(mark);
+}
+
+/// Lists the period between two confirmed marks if it has revisions whose times are unknown. Merges
+/// the two oldest periods if the list is too long.
+fn record_catch_up(periods: &mut Vec<Period>, from: Mark, to: Mark) {
+    if to.catch_up && to.revision > from.revision {
+        match periods.last_mut() {
+            Some(last) if last.to.revision == from.revision => last.to = to,
+            _ => periods.push(Period { from, to }),
+        }
+    }
+    if periods.len() > MAX_LISTED_PERIODS {
+        let oldest = periods.remove(0);
+        periods[0].from = oldest.from;
+    }
 }

@@ -146,8 +146,8 @@ pub(super) struct Findings {
 
 impl Findings {
     pub(super) fn of(input: RecoveryInput<'_>, usage: InputUsage) -> Result<Self, VerifyError> {
-        // Skip the match with the WAL for a reader. It compares only a small input, and the size is
-        // not known yet.
+        // A read checks the database against the WAL only if the input is small or damaged. Neither
+        // is known yet, so `needs_comparison` decides that after `assess`.
         let depth = if usage == InputUsage::Read { Depth::WithoutReplay } else { Depth::MatchOnly };
         let mut found = assess(input, Some(As::Database), depth)?;
         let lacks_writes =
@@ -163,16 +163,20 @@ impl Findings {
                 _ => is_loss(&found, finding, usage),
             });
         let applied = found.report.database.as_ref().and_then(|facts| facts.consistent_index);
-        let log = found.report.log.as_ref().filter(|log| log.exact);
-        let last = log.map(|log| log.last_index.unwrap_or(0).max(log.snapshot_index));
+        let is_behind_wal = match &found.report.log {
+            Some(log) if log.exact => {
+                let last_index = log.last_index.unwrap_or(0).max(log.snapshot_index);
+                last_index > applied.unwrap_or(0)
+            }
+            // The WAL's last index is unknown, so assume that any WAL is ahead of the database.
+            _ => !found.report.has(&FindingCause::WalMissing),
+        };
         let losses = harmful.into_iter().map(Loss::of_finding);
         Ok(Self {
             path: input.path.to_owned(),
             losses: losses.collect(),
             warnings: warnings(harmless, usage),
-            is_behind_wal: last.map_or(!found.report.has(&FindingCause::WalMissing), |last| {
-                last > applied.unwrap_or(0)
-            }),
+            is_behind_wal,
             database: found.report.database.clone(),
         })
     }
@@ -184,18 +188,26 @@ fn needs_comparison(found: &Examination, usage: InputUsage) -> bool {
         return false;
     };
     let mut damage = found.report.findings.iter().filter(|it| it.severity == Severity::Damaged);
-    let has_proven_loss = damage.any(|finding| match &finding.cause {
+    // The comparison is pointless if a loss is already certain, or if the WAL is unusable.
+    let is_pointless = damage.any(|finding| match &finding.cause {
         // Zeroed values need the comparison, because the WAL can show that a client wrote the
         // zeros.
         FindingCause::ZeroedValue(_) => false,
-        // A broken or foreign WAL proves nothing about the rows.
+        // A broken or foreign WAL proves nothing about the rows, so skip the comparison. `is_loss`
+        // ignores the WAL for `Defragment`, so ask it as for `Restore`.
         FindingCause::IndexBelowSnapshot => usage == InputUsage::Defragment,
         cause if concerns_wal(cause) => is_loss(found, finding, InputUsage::Restore),
         _ => is_loss(found, finding, usage),
     });
+    if is_pointless || found.matches_wal {
+        return false;
+    }
+    if usage != InputUsage::Read {
+        return true;
+    }
     let is_cheap = database.revisions.max(log.records) <= MAX_COMPARED;
     let is_suspect = found.report.verdict() == Severity::Damaged;
-    !has_proven_loss && !found.matches_wal && (usage != InputUsage::Read || is_cheap || is_suspect)
+    is_cheap || is_suspect
 }
 
 /// Returns whether a finding can affect the keys and leases, or the users that `usage` needs.
@@ -213,8 +225,11 @@ fn is_loss(found: &Examination, finding: &Finding, usage: InputUsage) -> bool {
             Bucket::Key | Bucket::Meta | Bucket::Lease => true,
             // A restore writes new members, a new WAL and a new `.snap` file.
             Bucket::Members | Bucket::MembersRemoved | Bucket::Cluster => false,
-            // With a hash, these are the users and roles that the cluster had.
-            _ => matches!(usage, InputUsage::Serve | InputUsage::Restore) && !has_hash,
+            // Only `Serve` and `Restore` need these buckets. A snapshot's hash shows that the
+            // cluster itself had this content, so nothing was lost.
+            Bucket::Alarm | Bucket::Auth | Bucket::AuthRoles | Bucket::AuthUsers => {
+                matches!(usage, InputUsage::Serve | InputUsage::Restore) && !has_hash
+            }
         },
         FindingCause::Membership(_)
         | FindingCause::SnapFile
@@ -223,7 +238,8 @@ fn is_loss(found: &Examination, finding: &Finding, usage: InputUsage) -> bool {
         | FindingCause::Version => false,
         // The replay supplies the entries that the database lacks, or it fails.
         FindingCause::IndexBelowSnapshot => false,
-        // The WAL has the transaction that the invalid page may have held.
+        // An invalid meta page can hide the last transaction, which is no loss if the WAL has it.
+        // `Defragment` ignores the findings about the WAL, so check here that the WAL is undamaged.
         FindingCause::Structure(Problem::Meta { .. }) => match &found.report.log {
             Some(log) => usage == InputUsage::Defragment && !log.exact,
             None => true,

@@ -16,7 +16,9 @@ pub(super) struct Open {
 
 #[derive(Clone, PartialEq, Eq)]
 pub(super) struct Bounds {
+    /// The possible revisions between the steps: `at[n]` is before step n, and `at[n + 1]` after it.
     pub(super) at: Vec<Span>,
+    /// The possible number of revisions that each step adds.
     pub(super) adds: Vec<Span>,
 }
 

@@ -10,53 +10,67 @@ use crate::recovery::span::{Span, UNBOUNDED};
 /// A revision with more possible writers than this is left open, which keeps the pass linear.
 const MAX_WRITERS: usize = 256;
 
-/// Uses the final state of each key that has a proven put.
-///
-/// If the key ends with a stored row, the put is no later than that row. If the key is gone and
-/// only one delete follows the put, that delete succeeded.
+/// Narrows the bounds with the final state of each key that has a proven put.
 pub(super) fn use_final_states(replay: &TimelineReplay<'_>, bounds: &mut Bounds) {
-    let mut limits = vec![UNBOUNDED; bounds.adds.len()];
+    let max_revisions = max_revisions_of_compacted_puts(replay, bounds.adds.len());
+    let successful_deletes = steps_of_sole_deletes(replay);
+    for (step, max_revision) in max_revisions.into_iter().enumerate() {
+        if successful_deletes.contains(&step) && bounds.room(step).high > 0 {
+            bounds.adds[step] = Span::one(1);
+        }
+        bounds.forward(step);
+        let after_step = &mut bounds.at[step + 1];
+        if after_step.contains(max_revision) {
+            after_step.high = max_revision;
+        }
+    }
+    bounds.propagate();
+}
+
+/// Returns the highest possible revision of each step. A compacted put cannot be later than the
+/// stored row with which its key ends.
+fn max_revisions_of_compacted_puts(replay: &TimelineReplay<'_>, steps: usize) -> Vec<i64> {
+    let mut limits = vec![UNBOUNDED; steps];
     for key in replay.journal.keys.all() {
-        if let Some(put) =
-            replay.slots[key.index()].proven.map(|write| &replay.writes[write as usize])
-            && put.record.is_some()
-            && !put.is_stored
+        let Some(index) = replay.slots[key.index()].proven else { continue };
+        let write = &replay.writes[index as usize];
+        let is_compacted_put = write.record.is_some() && !write.is_stored;
+        if is_compacted_put
             && let KeyState { origin: StateOrigin::Row(row), exists: true, is_proven: true, .. } =
                 replay.state(key)
         {
-            let limit = &mut limits[put.step as usize];
+            let limit = &mut limits[write.step as usize];
             *limit = replay.journal.sources.table.rows[row].main.min(*limit);
         }
     }
-    // The step of the delete for each such key, or `None` if there are several.
+    limits
+}
+
+/// Returns the steps whose delete must have succeeded: the key is gone in the end, and no other
+/// delete follows its last put.
+fn steps_of_sole_deletes(replay: &TimelineReplay<'_>) -> HashSet<usize> {
+    // The step of the delete that follows each key's last put, or `None` if there are several.
     let mut deletes = HashMap::new();
-    for (number, write) in
-        replay.writes.iter().enumerate().filter(|(_, write)| write.record.is_none())
-    {
+    for (index, write) in replay.writes.iter().enumerate() {
+        let is_delete = write.record.is_none();
+        if !is_delete {
+            continue;
+        }
         let state = replay.state(write.key);
-        if let StateOrigin::Write(put) = state.origin
-            && put < number
-            && state.is_proven
-            && !state.exists
-            && replay.is_put(state.origin)
-            && !replay.has_gap_after(&replay.writes[put])
-            && replay.unlisted_steps(write.key).is_none()
-        {
+        let StateOrigin::Write(put_index) = state.origin else { continue };
+        let is_gone = state.is_proven && !state.exists;
+        let follows_put = put_index < index && replay.is_put(state.origin);
+        if !is_gone || !follows_put {
+            continue;
+        }
+        let may_have_hidden_delete = replay.has_gap_after(&replay.writes[put_index])
+            || replay.unlisted_steps(write.key).is_some();
+        if !may_have_hidden_delete {
             let step = Some(write.step as usize);
             deletes.entry(write.key).and_modify(|only| *only = None).or_insert(step);
         }
     }
-    let needed: HashSet<_> = deletes.into_values().flatten().collect();
-    for (step, limit) in limits.into_iter().enumerate() {
-        if needed.contains(&step) && bounds.room(step).high > 0 {
-            bounds.adds[step] = Span::one(1);
-        }
-        bounds.forward(step);
-        if bounds.at[step + 1].contains(limit) {
-            bounds.at[step + 1].high = limit;
-        }
-    }
-    bounds.propagate();
+    deletes.into_values().flatten().collect()
 }
 
 /// Fixes the revision of each put that a successful compare-and-swap expected.
@@ -74,6 +88,8 @@ pub(super) fn pin_swapped_revisions(journal: &Journal<'_>, bounds: &mut Bounds) 
             bounds.adds[number] = Span::one(1);
         }
         bounds.backward(number);
+        // If a transaction has added a revision and its failure branch cannot write, then its
+        // compares have succeeded.
         if let Action::Write(Op::Txn(txn)) = &step.action
             && bounds.room(number).low > 0
             && txn.failure.iter().all(|op| matches!(op, Op::Read(_)))
@@ -99,7 +115,8 @@ fn only_writer(
     key: KeyId,
     revision: i64,
 ) -> Option<usize> {
-    // Only the bounds before `end` are still sorted.
+    // Find the steps that can start below `revision` and end at or above it. Search only the bounds
+    // before `end`, because the caller's backward pass has narrowed the others out of order.
     let at = &bounds.at[..end];
     let first = at[1..].partition_point(|after| after.high < revision);
     let steps = first..at.partition_point(|before| before.low < revision);

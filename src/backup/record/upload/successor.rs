@@ -41,21 +41,27 @@ impl Successor {
         Ok(Self { head, copied, pending: None })
     }
 
-    /// After a failure, the next call must have the same part.
+    /// Appends `part` to this chain. After a failure, the caller must retry with the same part.
     async fn add(&mut self, recorder: &BackupRecorder, mut part: Part) -> Result<(), Error> {
-        // An empty list is not worth a file, because a finished chain gets a new list at once.
-        part.header.leases_complete &= !part.header.leases.is_empty();
+        // Keep `seal` from writing a file only for an empty list of leases, because the finished
+        // chain gets a new list at once.
+        if part.header.leases.is_empty() {
+            part.header.leases_complete = false;
+        }
         let sealed = match self.pending.take() {
             Some(sealed) => sealed,
             None => Arc::new(part.seal(&self.head, &recorder.keyring)?),
         };
-        let created = recorder.create_file(sealed.clone()).await;
-        created.inspect_err(|_| self.pending = Some(sealed.clone()))?;
+        if let Err(error) = recorder.create_file(sealed.clone()).await {
+            self.pending = Some(sealed);
+            return Err(error);
+        }
         self.head.clone_from(&sealed.head);
         Ok(())
     }
 
-    /// After a step of the clock, the current chain holds its times at a value in the future.
+    /// Returns whether the times of the current chain are usable. They never decrease, so they stay
+    /// in the future after the system clock has jumped back.
     fn can_copy_times(&self) -> bool {
         self.head.origin.reason != reason::CLOCK_STEPPED
     }
@@ -100,7 +106,10 @@ pub(super) async fn publish<M: MemberConnection>(
 ) -> Result<Header, Error> {
     recorder.publish(&mut head).await?;
     recorder.schedule.borrow_mut().completed(&head.state);
-    link.request(|it| (it.new_chain, it.flush_at) = (Some(head.state.clone()), None));
+    link.request(|requests| {
+        requests.new_chain = Some(head.state.clone());
+        requests.flush_at = None;
+    });
     Ok(head)
 }
 
@@ -120,6 +129,7 @@ pub(in crate::backup::record) async fn begin<C: Cluster>(
     }
     link.request(|it| it.flush_at = Some(revision));
     loop {
+        // The receiver clears `flush_at` when it cuts the part that reaches that revision.
         let is_flushed = link.requests.borrow().flush_at.is_none();
         match link.entry(0)? {
             Some(Entry::Part(part)) => {
