@@ -55,7 +55,7 @@ impl Workload {
     /// Returns the beginning of the running process's log, or nothing if it cannot be read.
     pub(crate) fn log_start(&self) -> Vec<u8> {
         let mut head = Head(Vec::new());
-        // Ignore the error that a full buffer causes.
+        // Ignore the result, because a full buffer ends the program with an error.
         let _ = match self {
             Self::Container(it) => it.current_log().copy_to(&mut head, true),
             Self::Pod(pod) => pod.current_log().copy_to(&mut head, false),

@@ -110,8 +110,8 @@ pub(super) async fn vet(client: &Client, purpose: Purpose) -> Result<Vec<Candida
     }
     let first = candidates.iter().find_map(|each| each.view.cluster_id);
     let cluster = match purpose {
-        // Judge by the previous cluster, so that a stray endpoint cannot win while that cluster is
-        // down.
+        // Let only the members of the previous cluster vote, so that a stray endpoint cannot win
+        // while that cluster is down.
         Purpose::Calls(..) if previous.is_some() => {
             mark_foreign_by(&mut candidates, previous, |each| pin.was_member(&each.endpoint))?
         }

@@ -298,7 +298,8 @@ impl Channel {
                 if is_checked && !is_current {
                     return;
                 }
-                // Report a connection that worked as lost. Count any other as a failed dial.
+                // Report a connection that worked as lost, unless it went silent. Count any other
+                // as a failed dial.
                 let is_failed_dial = !is_checked || silent || closed_early || never_worked(&cause);
                 if !is_failed_dial {
                     return self.change(State::lost(cause));

@@ -145,7 +145,8 @@ impl Launch {
             let copy = if file.is_err() { copy_config_file(settings) } else { None };
             // Set the flags and variables aside, because etcd ignores them if it has a config file.
             let flags = std::mem::take(&mut settings.values);
-            // Keep only the obsolete values that etcd checks later than the names of its flags.
+            // Drop the obsolete values of these two flags as well. etcd checks them only after it
+            // has read the file, but it checks the names of its flags before that.
             settings.obsolete.retain(|it| {
                 ![Flag::Logger, Flag::DiscoveryFallback].map(Flag::name).contains(&&*it.name)
             });

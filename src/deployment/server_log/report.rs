@@ -278,7 +278,8 @@ pub(crate) enum EventKind {
     ForcedNewCluster,
     Election,
     Handover,
-    /// A new leader whose log is missing, so the change is either an election or a handover.
+    /// A leader for which the logs show neither an election nor a handover. Its own log would be
+    /// needed to tell.
     Leader,
     Added,
     AddedLearner,

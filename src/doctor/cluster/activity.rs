@@ -71,8 +71,8 @@ fn leader_changes(
     now: i64,
 ) -> Option<(bool, u64, String)> {
     let metrics = member.metrics.as_ref()?;
-    // Cap the counter at the term, because it also rises when a member that was cut off finds the
-    // same leader again. Then subtract the first leader, which it includes.
+    // Cap the counter at the term. It also rises when a member that was cut off finds the same
+    // leader again, which takes no new term. Then subtract the first leader, which it includes.
     let seen = (metrics.value(LEADER_CHANGES)? as u64).min(state.status.raft_term);
     let total = seen.saturating_sub(1);
     let recent = metrics.sample().map(|sample| (sample, sample.increase(LEADER_CHANGES, &[])));

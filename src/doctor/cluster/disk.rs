@@ -107,8 +107,8 @@ fn takes_part_in_raft(survey: &ClusterSurvey, member: &SurveyedMember, sample: S
 fn is_stuck(survey: &ClusterSurvey, member: &SurveyedMember, state: &State) -> bool {
     let Some(sample) = member.sample() else { return false };
     // Pending proposals alone prove nothing: one that gets no reply stays pending until its
-    // timeout. A linearizable read or a raft message rules out a stuck disk, because both need the
-    // loop that syncs the WAL.
+    // timeout, also on an idle member. A linearizable read or a raft message rules out a stuck
+    // disk, because both need the loop that syncs the WAL.
     if state.peers.read == Some(Ok(())) || takes_part_in_raft(survey, member, sample) {
         return false;
     }

@@ -99,7 +99,8 @@ impl<'a> DataConnection<'a> {
     /// Returns the target that reaches only the member with this ID.
     fn target_of(self, id: u64) -> Target {
         let other = self.evidence().filter(|it| it.own_id.unwrap_or_default() != id);
-        // Prefer the container or Pod of a peer, because the examined member may be stopped.
+        // Prefer the container or Pod of a peer, because the examined member may be stopped. The
+        // running peers come first.
         match (other, self.settings.peers.first().or(self.settings.workload.as_ref())) {
             (None, _) => self.direct_target(),
             (Some(_), Some(any)) => {
@@ -119,7 +120,7 @@ impl<'a> DataConnection<'a> {
         !self.is_local && matches!(self.own_target(), Target::Urls(own) if url.is_among(&own))
     }
 
-    /// Returns whether the member runs on this machine, and its settings name `url`.
+    /// Returns whether the settings name `url`, and their addresses lead to the member from here.
     fn is_confirmed(self, url: &Url) -> bool {
         let settings = self.settings;
         let mut configured = settings.urls(Flag::AdvertiseClientUrls);

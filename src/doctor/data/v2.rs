@@ -30,7 +30,7 @@ impl V2Content {
             // The database holds no v2 data.
             let is_in_database = Some(&finding.file) == database.as_ref();
             // These causes do not say that a stored record is unreadable. `WalEnd` is about entries
-            // that the WAL lacks, and `Membership` is about the list of members.
+            // that the WAL may lack, and `Membership` is about the list of members.
             let is_exempt =
                 matches!(finding.cause, FindingCause::WalEnd | FindingCause::Membership(_));
             finding.severity >= Severity::Unread && !is_in_database && !is_exempt

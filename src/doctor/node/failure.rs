@@ -63,8 +63,8 @@ pub(super) fn check(
         }
         return;
     }
-    // If the doctor's own check passes, call the result inconclusive instead of sound. etcd can
-    // have other mounts and limits than the doctor.
+    // Report the failure even if the doctor's own check passes, because etcd can have other mounts
+    // and limits than the doctor.
     let error = failure.detail.as_deref().unwrap_or_default();
     let looks_sound = found.ruled_out.contains(&kind);
     if kind == DiskFull && looks_sound && !error.contains("quota") {

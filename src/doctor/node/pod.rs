@@ -22,8 +22,8 @@ pub(super) fn check(member: &ExaminedMember<'_>, found: &mut Findings) {
     found.warnings.extend(Kubeadm::of(member.settings).and_then(|it| it.parked_api_server()));
 }
 
-/// Reports a probe of a URL on which etcd does not listen. Nothing else shows this fault: etcd
-/// answers between the restarts, and logs each one as a normal stop.
+/// Reports a probe of a URL on which etcd does not listen. etcd answers between the restarts that
+/// such a probe causes, and logs each one as a normal stop.
 fn check_probes(member: &ExaminedMember<'_>, found: &mut Findings) {
     let settings = member.settings;
     let flags = [Flag::ListenMetricsUrls, Flag::ListenClientUrls, Flag::ListenClientHttpUrls];

@@ -16,8 +16,8 @@ pub(super) enum Host {
 
 impl Host {
     /// Returns the node on which the member's commands must run. A container or a Pod needs none,
-    /// because the doctor's machine reaches it. Nor does a step without commands, which names its
-    /// member.
+    /// because the doctor's machine reaches it. Nor does an unknown supervisor, which gets
+    /// sentences that name the member.
     fn of(member: &RepairMember) -> Option<Self> {
         use Deployment::{Kubeadm, Rancher, Systemd};
         if !matches!(member.site.deployment, Systemd { .. } | Kubeadm(_) | Rancher(_)) {

@@ -38,8 +38,9 @@ pub(super) async fn plan(
             report(DefragEvent::Behind { endpoint: &endpoint, reason: NO_LEADER })?;
         }
     }
-    // Reject two endpoints that lead to one member, as a load balancer can since they were chosen.
-    // Do so only with a member list, because separate clusters can have equal IDs.
+    // Reject two endpoints that lead to one member. A load balancer can lead to another member than
+    // it did when the endpoints were chosen. Check this only with a member list, because separate
+    // clusters can have equal IDs.
     let id = |at: usize| header(&members[at].0).member_id;
     if options.whole_cluster
         && let Some(at) = (1..members.len()).find(|at| id(at - 1) == id(*at))

@@ -57,7 +57,7 @@ pub(crate) enum RestartProof {
     StartTime,
     /// A held connection breaks. A tunnel that drops would look the same.
     Connection,
-    /// The member was down before the hook ran, and now it answers.
+    /// The member accepted no connection before the hook ran, and now it answers.
     Answer,
 }
 

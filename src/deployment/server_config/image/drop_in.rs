@@ -34,8 +34,9 @@ pub(crate) fn limit_default_host(
     image: &OwnImage,
     cfg_variables: &CfgVariables,
 ) {
-    // Keep all interfaces for a service of Bitnami's image. The exception is a service that is
-    // reachable from outside and sets `ETCD_CFG_*`, which replaces that image's listen URL.
+    // Keep all interfaces for a service of Bitnami's image, unless it is reachable from outside and
+    // sets `ETCD_CFG_*`. Those variables give Bitnami's server a config file, which replaces that
+    // image's listen URL.
     let is_reachable_from_outside = image.is_in_pod || image.uses_host_network;
     let stays_open =
         image.has_bitnami_login && (cfg_variables.is_empty() || !is_reachable_from_outside);

@@ -216,8 +216,8 @@ impl Starters {
         is_named: impl Fn(&str) -> bool,
     ) -> Vec<StarterError> {
         let mut errors = self.errors;
-        // Use the error of an unrelated input only if the user named the file and it has one
-        // prefix. A file with several prefixes holds the logs of other programs.
+        // Use the error of an unrelated input only if the user named the file, and only one of its
+        // prefixes has an error. A file with several prefixes holds the logs of other programs.
         let files = self.unrelated.chunk_by(|a, b| a.span.file == b.span.file);
         let named = files
             .filter(|file_errors| file_errors.len() == 1 && is_named(&file_errors[0].span.file))
