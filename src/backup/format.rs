@@ -223,7 +223,8 @@ pub(super) struct Mark {
     pub(super) time: i64,
     #[prost(int64, tag = "2")]
     pub(super) revision: i64,
-    /// The mark comes from a linearizable read, so the cluster had no later revision at `time`.
+    /// The mark comes from a linearizable read or from the chain's snapshot, so `revision` was the
+    /// cluster's latest at about `time`.
     #[prost(bool, tag = "3")]
     pub(super) confirmed: bool,
     /// The times of the revisions since the previous confirmed mark are unknown.

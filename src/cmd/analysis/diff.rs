@@ -160,8 +160,8 @@ impl DiffPrinter<'_> {
         };
         let mut old = a.scan(selector, Fetch::Values, NO_PROGRESS)?.inspect(observe).peekable();
         let mut new = b.scan(selector, Fetch::Values, progress)?.inspect(observe).peekable();
-        // Fail if neither side has a selected key. Otherwise a job that looks for drift with a
-        // mistyped prefix would never find any.
+        // In a comparison with a key file, fail if neither side has a selected key. Otherwise a job
+        // that looks for drift with a mistyped prefix would never find any.
         let has_key_file = a.is_filled_key_file() || b.is_filled_key_file();
         if has_key_file && old.peek().is_none() && new.peek().is_none() {
             return Err(SourceError::other(format!(

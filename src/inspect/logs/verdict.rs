@@ -1,4 +1,4 @@
-//! Decides whether a WAL is sound, torn or damaged. Every listing and `verify` use this verdict.
+//! Judges the health of a WAL. Every listing and `verify` use this verdict.
 
 use std::path::PathBuf;
 

@@ -221,8 +221,8 @@ impl RestoreRequest<'_> {
         }
         match old {
             None => Some(RestoreHarm::RevisionUnknown),
-            // Kubernetes data always needs a bump, because this member may lag behind the one that
-            // the API server has watched.
+            // In a cluster with peers, Kubernetes data needs a bump, because this member may lag
+            // behind the one that the API server has watched.
             Some(_) => self.content.is_kubernetes.then_some(RestoreHarm::KubernetesWithoutBump),
         }
     }

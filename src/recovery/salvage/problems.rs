@@ -19,7 +19,8 @@ pub(super) fn of_timeline(timeline: &Timeline<'_>, report: &mut SalvageReport) {
         // Two contradictions are harmless, and get only a note. First, the root of an old commit
         // can name pages that were reused since.
         let is_reused = replay.checksummed && !tree.is_intact;
-        // Second, a purged WAL can hide a restore, which restarts the indexes.
+        // Second, a purged WAL can hide a restore, which restarts the indexes. That excuses a base
+        // only if no entry is disputed.
         let is_old_base = tree.file > 0 && tree.index.is_some_and(|at| !sources.reaches(at));
         let text = format!(
             "{} claims revision {} at WAL entry {}, which contradicts the other sources, so that \

@@ -71,7 +71,7 @@ pub(crate) fn infer_auth_flag(buckets: &mut Buckets, logs: &[WalIndex]) -> Resul
 /// Gives the root user the root role, and creates the user if it is missing. Returns the user.
 pub(in crate::recovery) fn ensure_root(buckets: &mut Buckets) -> User {
     let found = buckets.users().into_iter().find(|user| user.name == ROOT);
-    // A recreated root cannot log in, because no password matches its empty hash.
+    // A recreated root cannot log in with a password, because none matches its empty hash.
     let mut root = found.unwrap_or_else(|| User { name: ROOT.into(), ..User::default() });
     if !root.roles.iter().any(|role| role == ROOT) {
         root.roles.push(ROOT.to_owned());

@@ -193,9 +193,9 @@ fn needs_comparison(found: &Examination, usage: InputUsage) -> bool {
         // Zeroed values need the comparison, because the WAL can show that a client wrote the
         // zeros.
         FindingCause::ZeroedValue(_) => false,
-        // A broken or foreign WAL proves nothing about the rows, so skip the comparison. `is_loss`
-        // ignores the WAL for `Defragment`, so ask it as for `Restore`.
+        // A broken or foreign WAL proves nothing about the rows, so skip the comparison.
         FindingCause::IndexBelowSnapshot => usage == InputUsage::Defragment,
+        // `is_loss` ignores the WAL for `Defragment`, so ask it as for `Restore`.
         cause if concerns_wal(cause) => is_loss(found, finding, InputUsage::Restore),
         _ => is_loss(found, finding, usage),
     });

@@ -125,8 +125,8 @@ pub(super) fn evaluate(journal: &Journal<'_>, scratch: &Path) -> Result<Admissio
     walker.close_store()?;
     let mut result = walker.result;
     result.gates.push(Belief::TRUE);
-    // Mark the auth data as damaged if the WAL has lost its end and no current tree has that data.
-    // The lost entries may have enabled auth.
+    // Mark the auth data as damaged if the WAL may have lost its end and no current tree has that
+    // data. The lost entries may have enabled auth.
     let is_outdated = sources.is_open_ended && sources.buckets.auth_is_damaged();
     if !walker.auth.known || is_outdated {
         result.buckets.damaged.insert(Bucket::Auth);

@@ -27,8 +27,8 @@ pub(super) fn use_final_states(replay: &TimelineReplay<'_>, bounds: &mut Bounds)
     bounds.propagate();
 }
 
-/// Returns the highest possible revision of each step. A compacted put cannot be later than the
-/// stored row with which its key ends.
+/// Returns the highest possible revision of each step. A put whose own row is not stored cannot be
+/// later than the stored row with which its key ends.
 fn max_revisions_of_compacted_puts(replay: &TimelineReplay<'_>, steps: usize) -> Vec<i64> {
     let mut limits = vec![UNBOUNDED; steps];
     for key in replay.journal.keys.all() {

@@ -201,8 +201,8 @@ async fn record(
     let mut interrupt = listen(SignalKind::interrupt())?;
     let mut terminate = listen(SignalKind::terminate())?;
     let mut request = listen(SignalKind::user_defined1())?;
-    // Ignore SIGHUP. A supervisor or a log rotation may send it, and an exit would discard buffered
-    // changes.
+    // Ignore SIGHUP in a service. A supervisor or a log rotation may send it, and an exit would
+    // discard buffered changes.
     let _ignored = if args.once { None } else { Some(listen(SignalKind::hangup())?) };
     let stop = async {
         loop {

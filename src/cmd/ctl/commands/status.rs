@@ -186,8 +186,9 @@ fn watch(
         }
         context.out.flush()?;
         session.block_on(async { tokio::time::sleep(interval).await });
-        // Keep the token while samples succeed, because a new login needs a quorum. Drop it after a
-        // failure, because the cluster may have been restored.
+        // Keep the token while samples succeed, because a new login needs a quorum. After a
+        // failure, allow a new login: if no member accepts the token, the cluster may have been
+        // restored.
         session.client.keep_token(latest.is_ok());
         let extent = OverviewExtent { metrics: true, probes: false };
         earlier = std::mem::replace(&mut latest, take(session, extent, metrics_urls)).ok();

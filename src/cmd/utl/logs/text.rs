@@ -347,7 +347,8 @@ impl Printer<'_> {
         if !harmless.is_empty() {
             self.line("  Harmless: ", &Vec::from_iter(harmless.keys().copied()).join(", "))?;
         }
-        // Hide the first notes, which are about skipped files. A directory can have many of those.
+        // If there are too many notes, hide the first ones. The notes on skipped files come first,
+        // and a directory can have many.
         let hidden = notes.len().saturating_sub(self.limit(MAX_NOTES));
         notes[hidden..].iter().try_for_each(|note| self.line("  Note: ", note))?;
         self.omitted("  ", hidden, "more note")

@@ -89,8 +89,8 @@ impl<R: BufRead> Reader<R> {
             let record = match line {
                 Line::Header { format, .. } if format != FORMAT => return Err(ReadError::NoHeader),
                 Line::Header { version: VERSION, revision, selections, .. } => {
-                    // Trust the header only in a verified file, because an edit may have changed
-                    // the keys.
+                    // Trust the header's selections only in a verified file, because an edit may
+                    // have changed the keys.
                     if self.verify {
                         self.extent = selections;
                     }
