@@ -12,7 +12,7 @@ const MAX_WRITERS: usize = 256;
 
 /// Narrows the bounds with the final state of each key that has a proven put.
 pub(super) fn use_final_states(replay: &TimelineReplay<'_>, bounds: &mut Bounds) {
-    let max_revisions = max_revisions_of_compacted_puts(replay, bounds.adds.len());
+    let max_revisions = max_revisions_of_unstored_puts(replay, bounds.adds.len());
     let successful_deletes = steps_of_sole_deletes(replay);
     for (step, max_revision) in max_revisions.into_iter().enumerate() {
         if successful_deletes.contains(&step) && bounds.room(step).high > 0 {
@@ -29,13 +29,13 @@ pub(super) fn use_final_states(replay: &TimelineReplay<'_>, bounds: &mut Bounds)
 
 /// Returns the highest possible revision of each step. A put whose own row is not stored cannot be
 /// later than the stored row with which its key ends.
-fn max_revisions_of_compacted_puts(replay: &TimelineReplay<'_>, steps: usize) -> Vec<i64> {
+fn max_revisions_of_unstored_puts(replay: &TimelineReplay<'_>, steps: usize) -> Vec<i64> {
     let mut limits = vec![UNBOUNDED; steps];
     for key in replay.journal.keys.all() {
         let Some(index) = replay.slots[key.index()].proven else { continue };
         let write = &replay.writes[index as usize];
-        let is_compacted_put = write.record.is_some() && !write.is_stored;
-        if is_compacted_put
+        let is_unstored_put = write.record.is_some() && !write.is_stored;
+        if is_unstored_put
             && let KeyState { origin: StateOrigin::Row(row), exists: true, is_proven: true, .. } =
                 replay.state(key)
         {
