@@ -261,7 +261,7 @@ pub(super) fn describe(
     (!parts.is_empty()).then(|| parts.join(", "))
 }
 
-/// Lists the reachable members that pass `test`. `None` if there are none.
+/// Lists the reachable members that pass `test`. Returns `None` if no member passes.
 pub(super) fn names_where(
     survey: &ClusterSurvey,
     test: impl Fn(&SurveyedMember, &State) -> bool,

@@ -58,8 +58,7 @@ impl Live {
         }
     }
 
-    /// Returns whether a snapshot from a leader has passed over this entry: the entry was still
-    /// uncommitted when the snapshot covered its index.
+    /// Returns whether this entry was still uncommitted when a leader's snapshot covered its index.
     ///
     /// The log does not show whether the snapshot includes that entry or a different one.
     pub fn is_passed(&self, at: Position, index: u64) -> bool {

@@ -174,8 +174,8 @@ pub fn open(
         return Err(OpenError::Short { file, offset: at.offset, last, least });
     }
     let mut end = if in_last(summary.end) { summary.end.offset } else { 0 };
-    // A last segment without a valid record gets a new header below. That needs the metadata of an
-    // earlier segment, so fail if there is none.
+    // A last segment without a valid record gets a new header below. The header copies the
+    // metadata of an earlier segment, so fail if no segment has metadata.
     let lacks_header = end == 0;
     if lacks_header && summary.metadata_bytes.is_none() {
         let at = Position { segment: files.len() - 1, offset: 0 };

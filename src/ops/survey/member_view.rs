@@ -26,7 +26,7 @@ pub(crate) struct MemberView {
     pub(crate) is_learner: bool,
     /// The result of the search for the member. No later step changes it.
     pub(crate) location: LocatedMember,
-    /// The latest status, or why there is none.
+    /// The latest status, or the reason why the member gave no status.
     pub(crate) answer: Result<Answer, String>,
     /// Set by [`MemberView::check_cut_off`].
     pub(crate) is_cut_off: bool,

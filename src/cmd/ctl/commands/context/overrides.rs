@@ -42,7 +42,7 @@ pub(super) fn warn(all: &Contexts, file: &Path, subject: Option<&str>, context: 
     }
 }
 
-/// Warns that `variables` override `what`, unless there are none.
+/// Warns that `variables` override `what`. Prints nothing for an empty list.
 fn report(variables: &[&str], what: String) {
     if variables.is_empty() {
         return;

@@ -112,7 +112,7 @@ impl ClusterDoctorReport {
         if is_plain && uses == 1 { member.name.clone() } else { format!("{:x}", member.id) }
     }
 
-    /// Names the finding to fix first, or says that there is none.
+    /// Writes the verdict, which names the most urgent finding or reports no problem.
     fn write_verdict(
         &self,
         is_terminal: bool,
