@@ -364,31 +364,7 @@ fn page_text(
         }
         Some(Kind::Leaf) => {
             write!(text, "Item Count: {}\n\n", header.count)?;
-            for index in 0..page.count() {
-                let element = page.leaf(index).map_err(&wrong)?;
-                if let Some(decoder) = decoder
-                    && bucket.is_some()
-                    && !element.is_bucket()
-                {
-                    decoder.text(&page, index, text)?;
-                    continue;
-                }
-                key(text, element.key);
-                text.extend_from_slice(b": ");
-                if element.is_bucket() {
-                    let (root, sequence) = page.bucket_header(index).map_err(&wrong)?;
-                    write!(text, "<pgid={root},seq={sequence}>")?;
-                } else {
-                    let format = Format::named(format).map_err(failure)?;
-                    format.write(text, element.value, terminal);
-                }
-                text.push(b'\n');
-                if let Some(decoder) = decoder
-                    && element.is_bucket()
-                {
-                    decoder.text(&page, index, text)?;
-                }
-            }
+            leaf_rows(reader, &page, format, terminal, decoder, bucket.is_some(), text)?;
             text.push(b'\n');
         }
         Some(Kind::Branch) => {
@@ -412,6 +388,45 @@ fn page_text(
         None => {}
     }
     Ok(header.overflow.into())
+}
+
+/// Appends the rows of a leaf as text. `decoder` can decode a row only if it knows the page's bucket.
+fn leaf_rows(
+    reader: &Reader<'_>,
+    page: &Page<'_>,
+    format: &str,
+    terminal: bool,
+    decoder: Option<&PageDecoder<'_, '_>>,
+    has_known_bucket: bool,
+    text: &mut Vec<u8>,
+) -> Result<(), DumpError> {
+    let wrong = fault(reader, page);
+    for index in 0..page.count() {
+        let element = page.leaf(index).map_err(&wrong)?;
+        if let Some(decoder) = decoder
+            && has_known_bucket
+            && !element.is_bucket()
+        {
+            decoder.text(page, index, text)?;
+            continue;
+        }
+        key(text, element.key);
+        text.extend_from_slice(b": ");
+        if element.is_bucket() {
+            let (root, sequence) = page.bucket_header(index).map_err(&wrong)?;
+            write!(text, "<pgid={root},seq={sequence}>")?;
+        } else {
+            let format = Format::named(format).map_err(failure)?;
+            format.write(text, element.value, terminal);
+        }
+        text.push(b'\n');
+        if let Some(decoder) = decoder
+            && element.is_bucket()
+        {
+            decoder.text(page, index, text)?;
+        }
+    }
+    Ok(())
 }
 
 fn page_json(

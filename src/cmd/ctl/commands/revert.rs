@@ -127,21 +127,7 @@ fn undo(
         revisions.parse().map_err(|reason| Error::usage(format!("invalid {flag}: {reason}")))?;
     let session = context.connect()?;
     let current = session.source(selector, 0)?.revision();
-    let (first, last) = revisions.bounds().unwrap_or_default();
-    // An open range ends at the current revision. It is empty if it begins right after that, as for
-    // a failed command that wrote nothing. If it begins even later, the check below rejects it.
-    let last = if !revisions.is_open() {
-        last
-    } else if first > current + 1 {
-        first
-    } else {
-        current
-    };
-    if last > current {
-        return Err(Error::new(format!(
-            "revision {last} is in the future; the cluster is at {current}"
-        )));
-    }
+    let (first, last) = existing_bounds(&revisions, current)?;
     let before = (first - 1).max(1);
     let undo = UndoCommand::new(selector, &args.selector.objects, context);
     let mut bulk = BulkRun::new(&args.bulk, &session, selector, current, undo)?;
@@ -205,6 +191,26 @@ fn undo(
         approved,
         &mut context.out,
     )
+}
+
+/// Returns the first and the last revision to undo. Fails if the last is after `current`.
+fn existing_bounds(revisions: &RevisionSet, current: i64) -> Result<(i64, i64), Error> {
+    let (first, last) = revisions.bounds().unwrap_or_default();
+    // An open range ends at the current revision. It is empty if it begins right after that, as for
+    // a failed command that wrote nothing. If it begins even later, the check below rejects it.
+    let last = if !revisions.is_open() {
+        last
+    } else if first > current + 1 {
+        first
+    } else {
+        current
+    };
+    if last > current {
+        return Err(Error::new(format!(
+            "revision {last} is in the future; the cluster is at {current}"
+        )));
+    }
+    Ok((first, last))
 }
 
 fn revert(
