@@ -11,6 +11,10 @@ use prost::Message;
 use super::{Entry, EntryKind};
 use crate::pb::etcdserverpb::{InternalRaftRequest, Request};
 use crate::pb::nested::Deep;
+use crate::pb::wire::Wire;
+
+/// The numbers of `put`, `delete_range`, `txn` and `header` in an `InternalRaftRequest`.
+const KEY_REQUEST_FIELDS: [u32; 4] = [4, 5, 6, 100];
 
 #[expect(clippy::large_enum_variant, reason = "nearly every entry is V3, and none is stored")]
 pub(crate) enum EntryPayload {
@@ -36,6 +40,19 @@ impl Entry<'_> {
             Ok(EntryPayload::V3(request)) => Some(request),
             _ => None,
         }
+    }
+
+    /// Returns whether the entry can hold more than a put, a delete or a transaction.
+    ///
+    /// This reads only the outer fields, so a search for rare requests need not decode the others.
+    pub(crate) fn may_hold_more_than_keys(&self) -> bool {
+        let mut wire = Wire::new(self.data());
+        while let Ok(Some(tag)) = wire.tag() {
+            if !KEY_REQUEST_FIELDS.contains(&tag.number) || wire.skip(tag).is_err() {
+                return true;
+            }
+        }
+        self.kind != EntryKind::Normal
     }
 }
 
@@ -68,5 +85,37 @@ impl EntryPayload {
             }
             _ => None,
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::pb::etcdserverpb::{DeleteRangeRequest, PutRequest, RequestHeader, TxnRequest};
+    use crate::pb::membershippb::ClusterMemberAttrSetRequest;
+
+    fn may_hold_more_than_keys(message: &impl Message) -> bool {
+        let data = message.encode_to_vec();
+        let entry = Entry { kind: EntryKind::Normal, term: 2, index: 9, data: Some(&data) };
+        entry.may_hold_more_than_keys()
+    }
+
+    #[test]
+    fn only_key_requests_can_be_skipped() {
+        let keys = InternalRaftRequest {
+            header: Some(RequestHeader { id: 7, ..Default::default() }),
+            put: Some(PutRequest::default()),
+            delete_range: Some(DeleteRangeRequest::default()),
+            txn: Some(TxnRequest::default()),
+            ..Default::default()
+        };
+        assert!(!may_hold_more_than_keys(&keys));
+
+        let v2 = Request { method: Some("PUT".into()), ..Default::default() };
+        assert!(may_hold_more_than_keys(&v2));
+        assert!(may_hold_more_than_keys(&InternalRaftRequest { v2: Some(v2), ..keys.clone() }));
+
+        let cluster_member_attr_set = Some(ClusterMemberAttrSetRequest::default());
+        assert!(may_hold_more_than_keys(&InternalRaftRequest { cluster_member_attr_set, ..keys }));
     }
 }
