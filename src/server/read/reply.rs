@@ -30,8 +30,8 @@ pub(crate) struct RangeReply {
     at: i64,
     deferred: DeferredRecords,
     defers: bool,
-    /// The limit that suits the latest record.
-    max_buffered: usize,
+    /// The latest record is shorter than [`LOOKUP_BYTES`].
+    has_small_records: bool,
     totals_bytes: usize,
 }
 
@@ -43,9 +43,13 @@ impl RangeReply {
             at,
             deferred: DeferredRecords::default(),
             defers: false,
-            max_buffered: MAX_BUFFERED_BYTES,
+            has_small_records: false,
             totals_bytes: 0,
         }
+    }
+
+    fn max_buffered(&self) -> usize {
+        if self.has_small_records { MAX_BUFFERED_SMALL_BYTES } else { MAX_BUFFERED_BYTES }
     }
 
     /// Appends the totals, after the last record.
@@ -77,10 +81,10 @@ impl RangeReply {
 impl Sink for RangeReply {
     /// Reserves space up front, so that the reply is not copied each time its buffer doubles.
     fn reserve(&mut self, bytes: usize) {
-        let room = self.max_buffered.saturating_sub(self.encoded.len());
+        let room = self.max_buffered().saturating_sub(self.encoded.len());
         if bytes <= room {
             self.encoded.fields().reserve(bytes);
-        } else if self.max_buffered == MAX_BUFFERED_SMALL_BYTES {
+        } else if self.has_small_records {
             // Small records fill the buffer first. The last one and the totals can exceed the limit.
             self.encoded.fields().reserve(room + 2 * LOOKUP_BYTES);
         } else {
@@ -94,9 +98,8 @@ impl Sink for RangeReply {
         record: &[u8],
         projection: Projection,
     ) -> Result<usize, NotKeyValue> {
-        self.max_buffered =
-            if record.len() < LOOKUP_BYTES { MAX_BUFFERED_SMALL_BYTES } else { MAX_BUFFERED_BYTES };
-        if self.encoded.len() >= self.max_buffered {
+        self.has_small_records = record.len() < LOOKUP_BYTES;
+        if self.encoded.len() >= self.max_buffered() {
             self.defers = true;
         }
         // Defer only full records. A record without its value is little larger than the note that
