@@ -107,14 +107,16 @@ class Goals:
 
     def checks(self) -> Iterator[Figure]:
         data, unused = self.workloads.million / "data", self.runner.dataset("logs", 1)
-        for command, verdict, seconds in (("verify", "sound", 1.5), ("doctor --offline", "would start", 2.1)):
+        # etcd has no such commands. Its defrag reads the same database, and stands for the machine's speed.
+        defrag = "ekutl defrag --data-dir COPY"
+        etcd_seconds = median(self.workloads.offline(self.runner.etcd, defrag) for _ in range(self.rounds))
+        for command, verdict, limit in (("verify", "sound", 0.65), ("doctor --offline", "would start", 0.9)):
             row = Row(f"ekutl {command} {data}", "", Check(verdict))
-            cost, name = self.runner.measure(row, unused), f"`ekutl {command}` on a million keys"
-            if self.baseline:
-                before = self.runner.measure(row, unused, self.baseline)
-                name += f" (baseline {before.cpu:.2f} s, {before.mib:.0f} MiB)"
-            yield Figure(f"{name}: CPU", cost.cpu, seconds, "s")
-            yield Figure(f"{name}: memory", cost.mib, 170, "MiB")
+            costs = [self.runner.measure(row, unused) for _ in range(self.rounds)]
+            name = f"`ekutl {command}` on a million keys"
+            seconds = median(cost.cpu for cost in costs)
+            yield Figure(f"{name}: CPU relative to `etcdutl defrag`", seconds / etcd_seconds, limit)
+            yield Figure(f"{name}: memory", max(cost.mib for cost in costs), 170, "MiB")
 
     def yaml_map(self) -> Iterator[Figure]:
         keys = self.workloads.scaled(1_000_000)
