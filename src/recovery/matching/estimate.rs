@@ -6,8 +6,10 @@
 //! - The last request on a key is no older than any row of that key.
 //! - A client expects a mod revision only after some request on that key has written it.
 //!
-//! They also reveal a conflict: after a compare-and-swap, its key has a revision that is newer than the
-//! expected one, but too old to be the swap's own.
+//! If the WAL has no such request, the revision is from before the WAL, and raises the first estimate.
+//!
+//! The facts also reveal a conflict: after a compare-and-swap, its key has a revision that is newer than
+//! the expected one, but too old to be the swap's own.
 //!
 //! Nothing here has to be right. The match checks the result, and a wrong estimate ends in a doubt.
 
@@ -91,9 +93,9 @@ impl TalliedEntry {
 }
 
 /// The last request that may have written a key.
-#[derive(Default)]
+#[derive(Clone, Copy, Default)]
 struct LastAttempt {
-    /// Its position in [`WriteTally::entries`].
+    /// Its position in [`WriteTally::entries`]. Position 0 stands for everything before the WAL.
     entry: usize,
     /// The highest mod revision that a compare-and-swap has expected, and so has replaced.
     replaced: i64,
@@ -160,17 +162,17 @@ impl WriteTally {
 
     /// Takes the mod revision that a client expects. Returns false if another client was quicker.
     fn may_swap(&mut self, key: &[u8], expected: i64) -> bool {
-        let replaced = self.raise(key, expected).unwrap_or(0);
+        let replaced = self.raise(key, expected);
         expected == 0 || expected > replaced
     }
 
-    /// Notes that a key had this mod revision by the last request on it. Returns the highest revision
-    /// of the key that is replaced.
-    fn raise(&mut self, key: &[u8], revision: i64) -> Option<i64> {
-        let last = self.keys.get(key)?;
+    /// Notes that a key had this mod revision by the last request on it, or else before the WAL.
+    /// Returns the highest revision of the key that is replaced.
+    fn raise(&mut self, key: &[u8], revision: i64) -> i64 {
+        let last = self.keys.get(key).copied().unwrap_or_default();
         let lowest = &mut self.entries[last.entry].lowest_revision;
         *lowest = revision.max(*lowest);
-        Some(last.replaced)
+        last.replaced
     }
 
     fn attempt(&mut self, key: &[u8], expected: Option<i64>, lease: i64, is_deleted: bool) {

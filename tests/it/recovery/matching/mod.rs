@@ -227,6 +227,25 @@ fn delete_of_a_lost_key_is_not_blamed_for_the_next_request_that_wrote_nothing() 
 }
 
 #[test]
+fn wal_may_begin_with_requests_that_wrote_nothing() {
+    let grant = WriteRequest::LeaseGrant(LeaseGrantRequest { id: 1, ttl: 9000 });
+    let work = Workspace::serving([grant]);
+    let purged = work.serve([put("a", "1"), put("untouched", "1")]);
+    work.serve([
+        WriteRequest::LeaseRevoke(LeaseRevokeRequest { id: 1 }),
+        guarded(0, put("a", "exists")),
+        put("a", "revision-4"),
+        put("b", "revision-5"),
+        put("c", "revision-6"),
+        compact(6),
+    ]);
+    let work = work.purged(purged);
+    assert!(is_matched(&work));
+    work.edit_at(DB, b"revision-4", |db, at| db[at] = b'x');
+    assert!(!is_matched(&work));
+}
+
+#[test]
 fn torn_tail_leaves_no_doubt() {
     let work = Workspace::serving([put("a", "1"), put("b", "1")]).rewritten(|_| {});
     work.edit(WAL, |wal| {
