@@ -104,11 +104,13 @@ fn manual_kube_statefulset_survives_replaced_and_broken_pods() {
 #[ignore = "needs root, containerd and Kubernetes"]
 fn manual_kube_doctor_reports_the_verdict_of_the_kubelet() {
     host::kube(|host| {
+        // The Pod has a volume, because the doctor would otherwise report its lost data as the cause.
         host.bash(
             r#"kubectl run absent --image localhost/absent:1 --image-pull-policy Never
             kubectl run probed --image $IMAGE_ETCD --override-type strategic --overrides '{"spec":
-                {"containers": [{"name": "probed", "livenessProbe":
-                {"tcpSocket": {"port": 1}, "periodSeconds": 2}}]}}' --command -- etcd
+                {"volumes": [{"name": "data", "emptyDir": {}}], "containers": [{"name": "probed",
+                "volumeMounts": [{"name": "data", "mountPath": "/data"}], "livenessProbe":
+                {"tcpSocket": {"port": 1}, "periodSeconds": 2}}]}}' --command -- etcd --data-dir /data/etcd
             kubectl wait --timeout 3m --for 'jsonpath={.status.containerStatuses[0].restartCount}=2' pod/probed"#,
         );
         for (pod, cause) in [("absent", "ErrImageNeverPull"), ("probed", "liveness probe")] {
