@@ -6,7 +6,8 @@
 //! - The last request on a key is no older than any row of that key.
 //! - A client expects a mod revision only after some request on that key has written it.
 //!
-//! If the WAL has no such request, the revision is from before the WAL, and raises the first estimate.
+//! If no earlier request in the WAL can have written the key, its revision predates the WAL. The
+//! estimate then starts at that revision or later.
 //!
 //! The facts also reveal a conflict: after a compare-and-swap, its key has a revision that is newer than
 //! the expected one, but too old to be the swap's own.
