@@ -500,7 +500,7 @@ impl WalMembership {
 
 /// Returns a member's ID, name and client URLs, if this entry publishes them.
 fn published(entry: &Entry<'_>) -> Option<(u64, String, Vec<String>)> {
-    if !entry.may_hold_more_than_keys() {
+    if entry.is_key_request() {
         return None;
     }
     match EntryPayload::decode(entry).ok()? {

@@ -18,7 +18,7 @@ pub(crate) fn count(log: &WalIndex) -> Result<u64, Error> {
     let stored = stored.into_iter().flatten().filter(|key| !key.is_directory);
     let mut paths: BTreeSet<_> = stored.map(|key| key.path).collect();
     log.each_entry(first..=u64::MAX, |entry| {
-        if !entry.may_hold_more_than_keys() {
+        if entry.is_key_request() {
             return Ok(());
         }
         let Ok(EntryPayload::V2(request)) = EntryPayload::decode(entry) else { return Ok(()) };

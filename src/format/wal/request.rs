@@ -42,17 +42,21 @@ impl Entry<'_> {
         }
     }
 
-    /// Returns whether the entry can hold more than a put, a delete or a transaction.
+    /// Returns whether the entry holds nothing but a put, a delete or a transaction.
     ///
     /// This reads only the outer fields, so a search for rare requests need not decode the others.
-    pub(crate) fn may_hold_more_than_keys(&self) -> bool {
+    pub(crate) fn is_key_request(&self) -> bool {
+        if self.kind != EntryKind::Normal || self.data().is_empty() {
+            return false;
+        }
         let mut wire = Wire::new(self.data());
-        while let Ok(Some(tag)) = wire.tag() {
+        while let Ok(tag) = wire.tag() {
+            let Some(tag) = tag else { return true };
             if !KEY_REQUEST_FIELDS.contains(&tag.number) || wire.skip(tag).is_err() {
-                return true;
+                return false;
             }
         }
-        self.kind != EntryKind::Normal
+        false
     }
 }
 
@@ -94,10 +98,8 @@ mod tests {
     use crate::pb::etcdserverpb::{DeleteRangeRequest, PutRequest, RequestHeader, TxnRequest};
     use crate::pb::membershippb::ClusterMemberAttrSetRequest;
 
-    fn may_hold_more_than_keys(message: &impl Message) -> bool {
-        let data = message.encode_to_vec();
-        let entry = Entry { kind: EntryKind::Normal, term: 2, index: 9, data: Some(&data) };
-        entry.may_hold_more_than_keys()
+    fn is_key_request(data: &[u8]) -> bool {
+        Entry { kind: EntryKind::Normal, term: 2, index: 9, data: Some(data) }.is_key_request()
     }
 
     #[test]
@@ -109,13 +111,18 @@ mod tests {
             txn: Some(TxnRequest::default()),
             ..Default::default()
         };
-        assert!(!may_hold_more_than_keys(&keys));
+        let data = keys.encode_to_vec();
+        assert!(is_key_request(&data));
+        assert!(!is_key_request(&[]));
+        assert!(!is_key_request(&[&data[..], &[0x80]].concat()), "the last tag is cut short");
 
         let v2 = Request { method: Some("PUT".into()), ..Default::default() };
-        assert!(may_hold_more_than_keys(&v2));
-        assert!(may_hold_more_than_keys(&InternalRaftRequest { v2: Some(v2), ..keys.clone() }));
+        assert!(!is_key_request(&v2.encode_to_vec()));
+        let with_v2 = InternalRaftRequest { v2: Some(v2), ..keys.clone() };
+        assert!(!is_key_request(&with_v2.encode_to_vec()));
 
         let cluster_member_attr_set = Some(ClusterMemberAttrSetRequest::default());
-        assert!(may_hold_more_than_keys(&InternalRaftRequest { cluster_member_attr_set, ..keys }));
+        let with_attributes = InternalRaftRequest { cluster_member_attr_set, ..keys };
+        assert!(!is_key_request(&with_attributes.encode_to_vec()));
     }
 }
