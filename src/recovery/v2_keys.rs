@@ -5,41 +5,69 @@ use std::collections::BTreeSet;
 use super::Error;
 use super::log::WalIndex;
 use crate::format::wal::EntryPayload;
+use crate::pb::etcdserverpb::Request;
 
 /// The directory of the v2 store that holds the keys of clients.
 const KEYS: &str = "/1/";
 
-/// Returns how many v2 keys a member has at most.
+/// The v2 keys that a member can have.
 ///
 /// This does not evaluate conditions or TTLs. A key counts unless a plain delete follows it.
-pub(crate) fn count(log: &WalIndex) -> Result<u64, Error> {
-    let stored = log.v2_store().map(|store| store.user_keys);
-    let first = if stored.is_some() { log.snapshot_index() + 1 } else { 0 };
-    let stored = stored.into_iter().flatten().filter(|key| !key.is_directory);
-    let mut paths: BTreeSet<_> = stored.map(|key| key.path).collect();
-    log.each_entry(first..=u64::MAX, |entry| {
-        if entry.is_key_request() {
-            return Ok(());
+pub(crate) struct V2Keys {
+    /// The index of the first entry that the stored keys do not include.
+    first_index: u64,
+    paths: BTreeSet<String>,
+}
+
+impl V2Keys {
+    /// Starts with the keys of the `.snap` file, if that is readable.
+    pub(crate) fn stored(log: &WalIndex) -> Self {
+        let Some(store) = log.v2_store() else {
+            return Self { first_index: 0, paths: BTreeSet::new() };
+        };
+        let keys = store.user_keys.into_iter().filter(|key| !key.is_directory);
+        Self { first_index: log.snapshot_index() + 1, paths: keys.map(|key| key.path).collect() }
+    }
+
+    /// Applies the request of entry `index`.
+    pub(crate) fn apply(&mut self, index: u64, request: &Request) {
+        if index < self.first_index {
+            return;
         }
-        let Ok(EntryPayload::V2(request)) = EntryPayload::decode(entry) else { return Ok(()) };
         let path = request.path();
         match request.method() {
-            "PUT" if !request.dir() => drop(paths.insert(path.to_owned())),
-            "POST" if !request.dir() => drop(paths.insert(format!("{path}/{}", entry.index))),
+            "PUT" if !request.dir() => drop(self.paths.insert(path.to_owned())),
+            "POST" if !request.dir() => drop(self.paths.insert(format!("{path}/{index}"))),
             "DELETE" if request.prev_index() == 0 && request.prev_value().is_empty() => {
-                paths.remove(path);
+                self.paths.remove(path);
                 if request.recursive() {
                     let below = format!("{path}/")..format!("{path}0");
-                    for child in Vec::from_iter(paths.range(below).cloned()) {
-                        paths.remove(&child);
+                    for child in Vec::from_iter(self.paths.range(below).cloned()) {
+                        self.paths.remove(&child);
                     }
                 }
             }
             _ => {}
         }
+    }
+
+    pub(crate) fn count(&self) -> u64 {
+        self.paths.iter().filter(|path| path.starts_with(KEYS)).count() as u64
+    }
+}
+
+/// Returns how many v2 keys a member has at most.
+pub(crate) fn count(log: &WalIndex) -> Result<u64, Error> {
+    let mut keys = V2Keys::stored(log);
+    log.each_entry(keys.first_index..=u64::MAX, |entry| {
+        if !entry.is_key_request()
+            && let Ok(EntryPayload::V2(request)) = EntryPayload::decode(entry)
+        {
+            keys.apply(entry.index, &request);
+        }
         Ok(())
     })?;
-    Ok(paths.iter().filter(|path| path.starts_with(KEYS)).count() as u64)
+    Ok(keys.count())
 }
 
 /// Says that a command leaves out `count` keys, and how to keep them.

@@ -9,7 +9,8 @@ use crate::keys::kubernetes::ObjectKey;
 use crate::pb::etcdserverpb::alarm_request::AlarmAction;
 use crate::pb::etcdserverpb::request_op::Request;
 use crate::pb::etcdserverpb::{AlarmRequest, InternalRaftRequest, PutRequest, RequestOp};
-use crate::recovery::{Buckets, Error, WalIndex, v2_keys};
+use crate::recovery::v2_keys::V2Keys;
+use crate::recovery::{Buckets, Error, WalIndex};
 
 /// What the usable WAL entries hold.
 #[derive(Default)]
@@ -99,17 +100,18 @@ impl WalContent {
         let late = log.summary.changes.iter().filter(|change| change.index > settled);
         content.late_changes = late.map(|change| change.node).collect();
         content.highest_committed = content.committed.max(log.summary.newest_snap_file);
+        let mut v2_keys = V2Keys::stored(log);
         log.each_entry(0..=last, |entry| {
             if entry.index <= content.committed {
                 content.committed_term = content.committed_term.max(entry.term);
             }
             match entry.kind {
                 EntryKind::ConfChange => content.read_change(entry),
-                _ => content.read_request(entry, applied.unwrap_or(0)),
+                _ => content.read_request(entry, applied.unwrap_or(0), &mut v2_keys),
             }
             Ok(())
         })?;
-        content.v2_keys = v2_keys::count(log)?;
+        content.v2_keys = v2_keys.count();
         Ok(content)
     }
 
@@ -156,7 +158,7 @@ impl WalContent {
         }
     }
 
-    fn read_request(&mut self, entry: &Entry<'_>, applied: u64) {
+    fn read_request(&mut self, entry: &Entry<'_>, applied: u64, v2_keys: &mut V2Keys) {
         if let Some(put) = entry.plain_put() {
             self.read_write(entry.index, put.lease == 0 && put.expected.is_none());
             self.read_put(put.key, put.value);
@@ -165,6 +167,7 @@ impl WalContent {
         match EntryPayload::decode(entry) {
             Ok(EntryPayload::V2(request)) => {
                 self.last_v2 = entry.index;
+                v2_keys.apply(entry.index, &request);
                 match (request.method(), request.path(), Attributes::member_at(request.path())) {
                     ("PUT", "/0/version", _) => self.read_version(entry, request.val(), true),
                     ("PUT", _, Some(id)) => {
