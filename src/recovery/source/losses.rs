@@ -146,10 +146,7 @@ pub(super) struct Findings {
 
 impl Findings {
     pub(super) fn of(input: RecoveryInput<'_>, usage: InputUsage) -> Result<Self, VerifyError> {
-        // A read checks the database against the WAL only if the input is small or damaged. Neither
-        // is known yet, so `needs_comparison` decides that after `assess`.
-        let depth = if usage == InputUsage::Read { Depth::WithoutReplay } else { Depth::MatchOnly };
-        let mut found = assess(input, Some(As::Database), depth)?;
+        let mut found = assess_for(input, usage)?;
         let lacks_writes =
             needs_comparison(&found, usage) && compare_with_wal(input, &mut found.report);
         let (harmful, harmless): (Vec<_>, Vec<_>) = found
@@ -180,6 +177,19 @@ impl Findings {
             database: found.report.database.clone(),
         })
     }
+}
+
+/// Assesses an input, and tries the match wherever it can spare the slower comparison.
+fn assess_for(input: RecoveryInput<'_>, usage: InputUsage) -> Result<Examination, VerifyError> {
+    // A read compares the database with the WAL only if the input is small or damaged. Only an
+    // assessment shows that, and a damaged input never matches.
+    if usage == InputUsage::Read {
+        let found = assess(input, Some(As::Database), Depth::WithoutReplay)?;
+        if !needs_comparison(&found, usage) || found.report.verdict() > Severity::Torn {
+            return Ok(found);
+        }
+    }
+    assess(input, Some(As::Database), Depth::MatchOnly)
 }
 
 /// Returns whether to compare the rows with their WAL entries, which finds a changed value.
