@@ -93,6 +93,15 @@ impl TalliedEntry {
     }
 }
 
+#[derive(Clone, Copy, Default, PartialEq, Eq)]
+enum AttemptKind {
+    Put,
+    /// A delete outside a transaction.
+    CertainDelete,
+    #[default]
+    Other,
+}
+
 /// The last request that may have written a key.
 #[derive(Clone, Copy, Default)]
 struct LastAttempt {
@@ -100,8 +109,7 @@ struct LastAttempt {
     entry: usize,
     /// The highest mod revision that a compare-and-swap has expected, and so has replaced.
     replaced: i64,
-    /// The request was an unconditional delete.
-    is_deleted: bool,
+    kind: AttemptKind,
     lease: i64,
 }
 
@@ -111,6 +119,8 @@ struct WriteTally {
     keys: HashMap<Box<[u8]>, LastAttempt, FixedState>,
     /// The number of keys of each lease that the WAL has granted.
     lease_sizes: HashMap<i64, usize, FixedState>,
+    /// The position of the last delete of a range in `entries`.
+    last_range_delete: usize,
 }
 
 impl WriteTally {
@@ -122,7 +132,7 @@ impl WriteTally {
         self.next_entry();
         if let Some(put) = entry.plain_put() {
             if put.expected.is_none_or(|expected| self.may_swap(put.key, expected)) {
-                self.attempt(put.key, put.expected, put.lease, false);
+                self.attempt(put.key, put.expected, put.lease, AttemptKind::Put);
             }
         } else if let Some(request) = entry.request() {
             self.add_request(&request);
@@ -138,16 +148,23 @@ impl WriteTally {
         let expected = |key: &[u8]| swap.filter(|swap| swap.0 == key).map(|swap| swap.1);
         RequestOperation::of(request).each_write(&mut |op| match op {
             RequestOperation::Put(put) => {
-                self.attempt(&put.key, expected(&put.key), put.lease, false)
+                self.attempt(&put.key, expected(&put.key), put.lease, AttemptKind::Put)
             }
             RequestOperation::DeleteRange(delete) if delete.range_end.is_empty() => {
-                let is_already_deleted =
-                    self.keys.get(&delete.key[..]).is_some_and(|last| last.is_deleted);
-                if !is_already_deleted {
-                    self.attempt(&delete.key, expected(&delete.key), 0, request.txn.is_none());
+                if self.last_attempt(&delete.key).kind == AttemptKind::CertainDelete {
+                    return;
                 }
+                let kind = if request.txn.is_none() {
+                    AttemptKind::CertainDelete
+                } else {
+                    AttemptKind::Other
+                };
+                self.attempt(&delete.key, expected(&delete.key), 0, kind);
             }
-            RequestOperation::DeleteRange(_) => self.count_write(),
+            RequestOperation::DeleteRange(_) => {
+                self.last_range_delete = self.entries.len() - 1;
+                self.count_write();
+            }
             RequestOperation::LeaseGrant(grant) => {
                 self.lease_sizes.entry(grant.id).or_insert(0);
             }
@@ -163,20 +180,33 @@ impl WriteTally {
 
     /// Takes the mod revision that a client expects. Returns false if another client was quicker.
     fn may_swap(&mut self, key: &[u8], expected: i64) -> bool {
-        let replaced = self.raise(key, expected);
-        expected == 0 || expected > replaced
+        if expected == 0 {
+            return !self.is_live(key);
+        }
+        expected > self.raise(key, expected)
+    }
+
+    /// Returns whether a request has put the key, and nothing since can have deleted it.
+    fn is_live(&self, key: &[u8]) -> bool {
+        let last = self.last_attempt(key);
+        let is_revoked = self.lease_sizes.get(&last.lease) == Some(&0);
+        last.kind == AttemptKind::Put && last.entry > self.last_range_delete && !is_revoked
+    }
+
+    fn last_attempt(&self, key: &[u8]) -> LastAttempt {
+        self.keys.get(key).copied().unwrap_or_default()
     }
 
     /// Notes that a key had this mod revision by the last request on it, or else before the WAL.
     /// Returns the highest revision of the key that is replaced.
     fn raise(&mut self, key: &[u8], revision: i64) -> i64 {
-        let last = self.keys.get(key).copied().unwrap_or_default();
+        let last = self.last_attempt(key);
         let lowest = &mut self.entries[last.entry].lowest_revision;
         *lowest = revision.max(*lowest);
         last.replaced
     }
 
-    fn attempt(&mut self, key: &[u8], expected: Option<i64>, lease: i64, is_deleted: bool) {
+    fn attempt(&mut self, key: &[u8], expected: Option<i64>, lease: i64, kind: AttemptKind) {
         self.count_write();
         let entry = self.entries.len() - 1;
         let last = match self.keys.get_mut(key) {
@@ -190,7 +220,7 @@ impl WriteTally {
             *size += 1;
         }
         let replaced = last.replaced.max(expected.unwrap_or(0));
-        *last = LastAttempt { entry, replaced, is_deleted, lease };
+        *last = LastAttempt { entry, replaced, kind, lease };
         if expected.is_some() {
             self.entries[entry].replaced = Some(replaced);
         }

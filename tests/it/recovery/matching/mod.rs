@@ -246,6 +246,29 @@ fn wal_may_begin_with_requests_that_wrote_nothing() {
 }
 
 #[test]
+fn create_of_a_live_key_does_not_count_as_a_write() {
+    let grant = WriteRequest::LeaseGrant(LeaseGrantRequest { id: 1, ttl: 9000 });
+    let event = WriteRequest::Put(PutRequest { lease: 1, ..requests::put("event", "") });
+    let work = Workspace::serving([grant]);
+    let purged = work.serve([put("untouched", "1")]);
+    work.serve([
+        guarded(0, put("a", "revision-3")),
+        guarded(0, event),
+        guarded(3, put("a", "revision-5")),
+        guarded(0, put("a", "exists")),
+        guarded(5, put("a", "revision-6")),
+        WriteRequest::LeaseRevoke(LeaseRevokeRequest { id: 1 }),
+        guarded(0, put("event", "revision-8")),
+        put("b", "revision-9"),
+        compact(9),
+    ]);
+    let work = work.purged(purged);
+    assert!(is_matched(&work));
+    work.edit_at(DB, b"revision-6", |db, at| db[at] = b'x');
+    assert!(!is_matched(&work));
+}
+
+#[test]
 fn torn_tail_leaves_no_doubt() {
     let work = Workspace::serving([put("a", "1"), put("b", "1")]).rewritten(|_| {});
     work.edit(WAL, |wal| {
