@@ -1,7 +1,7 @@
 //! Estimates the revision at each entry of a WAL that begins before the compacted revision.
 //!
 //! The estimate counts back from the database's revision, and takes every request for a write unless
-//! it has certainly failed. That count is too low before each request that did fail. Two facts raise it:
+//! earlier ones imply its failure. That count is too low before any other failed request. Two facts raise it:
 //!
 //! - The last request on a key is no older than any row of that key.
 //! - A client expects a mod revision only after some request on that key has written it.
@@ -181,13 +181,13 @@ impl WriteTally {
     /// Takes the mod revision that a client expects. Returns false if another client was quicker.
     fn may_swap(&mut self, key: &[u8], expected: i64) -> bool {
         if expected == 0 {
-            return !self.is_live(key);
+            return !self.is_likely_live(key);
         }
         expected > self.raise(key, expected)
     }
 
-    /// Returns whether a request has put the key, and nothing since can have deleted it.
-    fn is_live(&self, key: &[u8]) -> bool {
+    /// Returns whether the key is likely to exist. This assumes that its last put succeeded.
+    fn is_likely_live(&self, key: &[u8]) -> bool {
         let last = self.last_attempt(key);
         let is_revoked = self.lease_sizes.get(&last.lease) == Some(&0);
         last.kind == AttemptKind::Put && last.entry > self.last_range_delete && !is_revoked
