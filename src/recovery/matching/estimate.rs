@@ -93,15 +93,6 @@ impl TalliedEntry {
     }
 }
 
-#[derive(Clone, Copy, Default, PartialEq, Eq)]
-enum AttemptKind {
-    Put,
-    /// A delete outside a transaction.
-    CertainDelete,
-    #[default]
-    Other,
-}
-
 /// The last request that may have written a key.
 #[derive(Clone, Copy, Default)]
 struct LastAttempt {
@@ -109,7 +100,10 @@ struct LastAttempt {
     entry: usize,
     /// The highest mod revision that a compare-and-swap has expected, and so has replaced.
     replaced: i64,
-    kind: AttemptKind,
+    /// The request was an unconditional delete.
+    is_deleted: bool,
+    /// The position of the last create or unconditional put, or 0 if a delete may have followed.
+    last_create: usize,
     lease: i64,
 }
 
@@ -132,7 +126,7 @@ impl WriteTally {
         self.next_entry();
         if let Some(put) = entry.plain_put() {
             if put.expected.is_none_or(|expected| self.may_swap(put.key, expected)) {
-                self.attempt(put.key, put.expected, put.lease, AttemptKind::Put);
+                self.put(put.key, put.expected, put.lease);
             }
         } else if let Some(request) = entry.request() {
             self.add_request(&request);
@@ -147,19 +141,13 @@ impl WriteTally {
         }
         let expected = |key: &[u8]| swap.filter(|swap| swap.0 == key).map(|swap| swap.1);
         RequestOperation::of(request).each_write(&mut |op| match op {
-            RequestOperation::Put(put) => {
-                self.attempt(&put.key, expected(&put.key), put.lease, AttemptKind::Put)
-            }
+            RequestOperation::Put(put) => self.put(&put.key, expected(&put.key), put.lease),
             RequestOperation::DeleteRange(delete) if delete.range_end.is_empty() => {
-                if self.last_attempt(&delete.key).kind == AttemptKind::CertainDelete {
-                    return;
+                if !self.last_attempt(&delete.key).is_deleted {
+                    let last = self.attempt(&delete.key, expected(&delete.key), 0);
+                    last.is_deleted = request.txn.is_none();
+                    last.last_create = 0;
                 }
-                let kind = if request.txn.is_none() {
-                    AttemptKind::CertainDelete
-                } else {
-                    AttemptKind::Other
-                };
-                self.attempt(&delete.key, expected(&delete.key), 0, kind);
             }
             RequestOperation::DeleteRange(_) => {
                 self.last_range_delete = self.entries.len() - 1;
@@ -186,11 +174,11 @@ impl WriteTally {
         expected > self.raise(key, expected)
     }
 
-    /// Returns whether the key is likely to exist. This assumes that its last put succeeded.
+    /// Returns whether the key is likely to exist. This assumes that no create failed for its lease.
     fn is_likely_live(&self, key: &[u8]) -> bool {
         let last = self.last_attempt(key);
         let is_revoked = self.lease_sizes.get(&last.lease) == Some(&0);
-        last.kind == AttemptKind::Put && last.entry > self.last_range_delete && !is_revoked
+        last.last_create > self.last_range_delete && !is_revoked
     }
 
     fn last_attempt(&self, key: &[u8]) -> LastAttempt {
@@ -206,24 +194,32 @@ impl WriteTally {
         last.replaced
     }
 
-    fn attempt(&mut self, key: &[u8], expected: Option<i64>, lease: i64, kind: AttemptKind) {
+    fn put(&mut self, key: &[u8], expected: Option<i64>, lease: i64) {
+        let last = self.attempt(key, expected, lease);
+        last.is_deleted = false;
+        // The key exists after a create, even if that fails. It can be missing after an update.
+        if matches!(expected, None | Some(0)) {
+            last.last_create = last.entry;
+        }
+    }
+
+    fn attempt(&mut self, key: &[u8], expected: Option<i64>, lease: i64) -> &mut LastAttempt {
         self.count_write();
         let entry = self.entries.len() - 1;
-        let last = match self.keys.get_mut(key) {
-            Some(last) => last,
-            None => self.keys.entry(key.into()).or_default(),
-        };
+        let last = self.keys.entry(key.into()).or_default();
         if let Some(size) = self.lease_sizes.get_mut(&last.lease) {
             *size = size.saturating_sub(1);
         }
         if let Some(size) = self.lease_sizes.get_mut(&lease) {
             *size += 1;
         }
-        let replaced = last.replaced.max(expected.unwrap_or(0));
-        *last = LastAttempt { entry, replaced, kind, lease };
-        if expected.is_some() {
-            self.entries[entry].replaced = Some(replaced);
+        last.entry = entry;
+        last.lease = lease;
+        if let Some(expected) = expected {
+            last.replaced = last.replaced.max(expected);
+            self.entries[entry].replaced = Some(last.replaced);
         }
+        last
     }
 
     fn count_write(&mut self) {

@@ -269,6 +269,21 @@ fn create_of_a_live_key_does_not_count_as_a_write() {
 }
 
 #[test]
+fn create_counts_as_a_write_after_an_update_of_a_missing_key() {
+    let work = Workspace::serving([]);
+    let purged = work.serve([put("a", "1"), delete("a", ""), put("untouched", "1")]);
+    work.serve([
+        guarded(2, put("a", "stale")),
+        put("b", "revision-5"),
+        guarded(0, put("a", "revision-6")),
+        guarded(6, put("a", "revision-7")),
+        put("c", "revision-8"),
+        compact(8),
+    ]);
+    assert!(is_matched(&work.purged(purged)));
+}
+
+#[test]
 fn torn_tail_leaves_no_doubt() {
     let work = Workspace::serving([put("a", "1"), put("b", "1")]).rewritten(|_| {});
     work.edit(WAL, |wal| {
