@@ -102,7 +102,7 @@ struct LastAttempt {
     replaced: i64,
     /// The request was an unconditional delete.
     is_deleted: bool,
-    /// The position of the last create or unconditional put, or 0 if a delete may have followed.
+    /// The position of the last create or unconditional put, or 0 after a delete of this one key.
     last_create: usize,
     lease: i64,
 }
@@ -174,7 +174,7 @@ impl WriteTally {
         expected > self.raise(key, expected)
     }
 
-    /// Returns whether the key is likely to exist. This assumes that no create failed for its lease.
+    /// Returns whether the key is likely to exist. Unusual leases can mislead this.
     fn is_likely_live(&self, key: &[u8]) -> bool {
         let last = self.last_attempt(key);
         let is_revoked = self.lease_sizes.get(&last.lease) == Some(&0);
@@ -197,7 +197,7 @@ impl WriteTally {
     fn put(&mut self, key: &[u8], expected: Option<i64>, lease: i64) {
         let last = self.attempt(key, expected, lease);
         last.is_deleted = false;
-        // The key exists after a create, even if that fails. It can be missing after an update.
+        // A create fails its comparison only if the key exists. An update also fails if it is missing.
         if matches!(expected, None | Some(0)) {
             last.last_create = last.entry;
         }
