@@ -143,11 +143,7 @@ impl WriteTally {
         RequestOperation::of(request).each_write(&mut |op| match op {
             RequestOperation::Put(put) => self.put(&put.key, expected(&put.key), put.lease),
             RequestOperation::DeleteRange(delete) if delete.range_end.is_empty() => {
-                if !self.last_attempt(&delete.key).is_deleted {
-                    let last = self.attempt(&delete.key, expected(&delete.key), 0);
-                    last.is_deleted = request.txn.is_none();
-                    last.last_create = 0;
-                }
+                self.delete(&delete.key, expected(&delete.key), request.txn.is_none());
             }
             RequestOperation::DeleteRange(_) => {
                 self.last_range_delete = self.entries.len() - 1;
@@ -201,6 +197,15 @@ impl WriteTally {
         if matches!(expected, None | Some(0)) {
             last.last_create = last.entry;
         }
+    }
+
+    fn delete(&mut self, key: &[u8], expected: Option<i64>, is_unconditional: bool) {
+        if self.last_attempt(key).is_deleted {
+            return;
+        }
+        let last = self.attempt(key, expected, 0);
+        last.is_deleted = is_unconditional;
+        last.last_create = 0;
     }
 
     fn attempt(&mut self, key: &[u8], expected: Option<i64>, lease: i64) -> &mut LastAttempt {
