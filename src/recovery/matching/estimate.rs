@@ -1,7 +1,8 @@
 //! Estimates the revision at each entry of a WAL that begins before the compacted revision.
 //!
-//! The estimate counts back from the database's revision, and takes every request for a write unless
-//! earlier ones imply its failure. That count is too low before any other failed request. Two facts raise it:
+//! The estimate counts back from the database's revision, and counts each request as a write unless
+//! the earlier requests suggest that it failed. If it misses a failure, the estimates before that request
+//! are too low. Two facts raise them:
 //!
 //! - The last request on a key is no older than any row of that key.
 //! - A client expects a mod revision only after some request on that key has written it.
@@ -170,7 +171,8 @@ impl WriteTally {
         expected > self.raise(key, expected)
     }
 
-    /// Returns whether the key is likely to exist. Unusual leases can mislead this.
+    /// Returns whether the key is likely to exist. This can be wrong if a put named a missing lease,
+    /// or if the key's lease is not the one in its last put.
     fn is_likely_live(&self, key: &[u8]) -> bool {
         let last = self.last_attempt(key);
         let is_revoked = self.lease_sizes.get(&last.lease) == Some(&0);
@@ -193,7 +195,8 @@ impl WriteTally {
     fn put(&mut self, key: &[u8], expected: Option<i64>, lease: i64) {
         let last = self.attempt(key, expected, lease);
         last.is_deleted = false;
-        // A create fails its comparison only if the key exists. An update also fails if it is missing.
+        // The key exists after a create, whether or not its comparison held. An update does not prove
+        // that, because it fails on a missing key.
         if matches!(expected, None | Some(0)) {
             last.last_create = last.entry;
         }
