@@ -73,35 +73,26 @@ impl Row {
         offset: u64,
         source: RowSource,
     ) -> Option<Self> {
-        let RowKey { revision: Revision { main, sub }, tombstone } = key;
-        let kv = KeyValue::decode(value).ok()?;
-        let valid = if kv.key.is_empty() {
-            // `snapshot restore --bump-revision` writes an empty row.
-            value.is_empty() && !tombstone
-        } else if tombstone {
-            kv == KeyValue { key: kv.key, ..KeyValue::default() }
-        } else {
-            kv.modified == main
-                && (1..=main).contains(&kv.create)
-                && (1..=main).contains(&kv.version)
-                && (kv.version == 1) == (kv.create == main)
-        };
-        let sub = i32::try_from(sub).ok()?.cast_unsigned();
-        let length = u32::try_from(value.len()).ok()?;
-        // Half of the range leaves room for the revisions that replay adds.
-        // A size that differs from etcd's encoding means that a field tag is corrupt.
-        (valid && (1..Revision::LAST / 2).contains(&main) && kv.encoded_len() == value.len())
-            .then_some(Self {
-                main,
-                sub,
-                tombstone,
-                source,
-                status: Status::Unconfirmed,
-                trees: 0,
-                file: 0,
-                offset,
-                length,
-            })
+        if !KeyValue::decode(value).ok()?.is_plausible(key, value.len()) {
+            return None;
+        }
+        Self::at(key, offset, value.len(), source)
+    }
+
+    /// Like [`Self::validate`], for a caller that has checked [`KeyValue::is_plausible`].
+    #[inline]
+    pub(super) fn at(key: RowKey, offset: u64, length: usize, source: RowSource) -> Option<Self> {
+        Some(Self {
+            main: key.revision.main,
+            sub: key.revision.sub.try_into().ok()?,
+            tombstone: key.tombstone,
+            source,
+            status: Status::Unconfirmed,
+            trees: 0,
+            file: 0,
+            offset,
+            length: length.try_into().ok()?,
+        })
     }
 
     pub(super) fn revision(&self) -> Revision {

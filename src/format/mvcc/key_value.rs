@@ -11,6 +11,7 @@
 use bytes::Bytes;
 use prost::encoding::encoded_len_varint;
 
+use super::{Revision, RowKey};
 use crate::base::disk::Fields;
 use crate::pb::wire::Wire;
 use crate::pb::{mvccpb, write};
@@ -224,6 +225,27 @@ impl<'a> KeyValue<'a> {
             .map(|number| field(number.cast_unsigned()));
         let bytes = [self.key, self.value].map(|bytes| field(bytes.len() as u64) + bytes.len());
         numbers.iter().chain(&bytes).sum()
+    }
+
+    /// Returns whether etcd can have stored this in `length` bytes, under the key `row`.
+    #[inline]
+    pub(crate) fn is_plausible(&self, row: RowKey, length: usize) -> bool {
+        let Revision { main, sub } = row.revision;
+        let has_valid_fields = if self.key.is_empty() {
+            // `snapshot restore --bump-revision` writes an empty row.
+            length == 0 && !row.tombstone
+        } else if row.tombstone {
+            *self == Self { key: self.key, ..Self::default() }
+        } else {
+            self.modified == main
+                && (1..=main).contains(&self.create)
+                && (1..=main).contains(&self.version)
+                && (self.version == 1) == (self.create == main)
+        };
+        // Half of the range leaves room for the revisions that a replay adds.
+        let is_in_range = (1..Revision::LAST / 2).contains(&main) && i32::try_from(sub).is_ok();
+        // A size that differs from etcd's encoding means that a field tag is corrupt.
+        has_valid_fields && is_in_range && self.encoded_len() == length
     }
 
     /// Copies the row into the message that the API returns.

@@ -100,6 +100,12 @@ impl RowKey {
         // Like etcd, accept any 18th byte, but treat only `t` as a tombstone.
         Ok(Self { revision: Revision { main, sub }, tombstone: fields.rest() == b"t" })
     }
+
+    /// Returns the length of the key that etcd writes.
+    #[inline]
+    pub(crate) fn encoded_len(self) -> usize {
+        if self.tombstone { Revision::LENGTH + 1 } else { Revision::LENGTH }
+    }
 }
 
 #[cfg(test)]

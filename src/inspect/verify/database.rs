@@ -4,8 +4,9 @@ use std::cmp::Ordering;
 use std::hash::RandomState;
 
 use super::findings::{FindingCause, Findings};
+use super::key_scan::{self, KeyScan};
 use super::rows::{Find, Rows};
-use super::{DatabaseFacts, Kind, Place, Severity, VerifyError, key_scan};
+use super::{DatabaseFacts, Kind, Place, Severity, VerifyError};
 use crate::base::disk::Image;
 use crate::base::os::parallel;
 use crate::base::release::{READABLE, VersionSupport};
@@ -15,21 +16,24 @@ use crate::format::mvcc::RowKey;
 use crate::format::schema::{Bucket, Meta, StorageVersion, Version};
 use crate::inspect::{Database, OpenError, trailer};
 
+/// `after_scan` runs after the pages are checked, while another thread checks the rows. It gets the
+/// scan of bucket `key`, unless that scan has given up.
 pub(super) fn check(
     image: &dyn Image,
     kind: Kind,
     findings: &mut Findings,
+    after_scan: impl FnOnce(Option<&KeyScan>),
 ) -> Result<DatabaseFacts, VerifyError> {
     let trailer = trailer(image).map_err(OpenError::from)?;
-    let mut content = Findings::default();
     // Hash on a separate thread, because hashing takes about as long as all other checks together.
-    let (hash_problem, facts) =
-        parallel::join(|| check_hash(image, kind, trailer), || check_content(image, &mut content));
+    let (hash_problem, content) =
+        parallel::join(|| check_hash(image, kind, trailer), || check_content(image, after_scan));
     if let Some((byte, what)) = hash_problem? {
         findings.add(Severity::Damaged, FindingCause::SnapshotHash, image.path(), Some(byte), what);
     }
+    let (facts, mut content) = content?;
     findings.0.append(&mut content.0);
-    Ok(DatabaseFacts { trailer, ..facts? })
+    Ok(DatabaseFacts { trailer, ..facts })
 }
 
 /// Says what is wrong with the SHA-256 of a database file. A file without one passes.
@@ -68,16 +72,35 @@ fn check_hash(
 }
 
 /// Checks everything except the SHA-256.
-fn check_content(image: &dyn Image, findings: &mut Findings) -> Result<DatabaseFacts, VerifyError> {
-    let find: &mut Find<'_> = &mut |severity, cause, place: Place, what| {
-        findings.add(severity, cause, image.path(), place, what);
-    };
+fn check_content(
+    image: &dyn Image,
+    after_scan: impl FnOnce(Option<&KeyScan>),
+) -> Result<(DatabaseFacts, Findings), VerifyError> {
     let seed = RandomState::new();
     let (structure, key_chunks) =
         check::check_and_scan(image, Bucket::Key.name().as_bytes(), &|chunk, page| {
             key_scan::add_leaf(chunk, page, &seed)
         })
         .map_err(OpenError::from)?;
+    let keys = key_chunks.and_then(|chunks| KeyScan::new(chunks).ok());
+    let check = || {
+        let mut findings = Findings::default();
+        let facts = check_rows(image, &structure, keys.as_ref(), &mut findings)?;
+        Ok((facts, findings))
+    };
+    parallel::join(check, || after_scan(keys.as_ref())).0
+}
+
+/// Reports the findings of the structural check, and checks the rows of all buckets.
+fn check_rows(
+    image: &dyn Image,
+    structure: &check::Report,
+    keys: Option<&KeyScan>,
+    findings: &mut Findings,
+) -> Result<DatabaseFacts, VerifyError> {
+    let find: &mut Find<'_> = &mut |severity, cause, place: Place, what| {
+        findings.add(severity, cause, image.path(), place, what);
+    };
     for finding in &structure.findings {
         let cause = FindingCause::Structure(finding.wrong.clone());
         find(Severity::Damaged, cause, finding.into(), check::WithoutByte(finding).to_string());
@@ -85,7 +108,7 @@ fn check_content(image: &dyn Image, findings: &mut Findings) -> Result<DatabaseF
     let mut facts = DatabaseFacts {
         pages_in_use: structure.in_use,
         high_water_mark: structure.hwm,
-        used_pages: structure.used_pages,
+        used_pages: structure.used_pages.clone(),
         ..DatabaseFacts::default()
     };
     let reader = match Reader::open(image) {
@@ -100,7 +123,7 @@ fn check_content(image: &dyn Image, findings: &mut Findings) -> Result<DatabaseF
 
     let mut rows = Rows::new(image);
     let structure_is_sound = structure.findings.is_empty();
-    let summary = key_chunks.and_then(|chunks| key_scan::summarize(chunks).ok());
+    let summary = keys.and_then(|keys| key_scan::summarize(keys).ok());
     facts.lacks_kubernetes_keys =
         summary.as_ref().is_some_and(|summary| !summary.has_kubernetes_keys);
     facts.complete = rows.read(&reader.tx(), structure_is_sound, summary, find);
@@ -290,8 +313,7 @@ mod tests {
     use crate::inspect::aged_image::AgedImage;
 
     fn check_image(image: &AgedImage) -> (DatabaseFacts, Vec<String>) {
-        let mut findings = Findings::default();
-        let facts = check_content(image, &mut findings).unwrap();
+        let (facts, findings) = check_content(image, |_| {}).unwrap();
         let all = findings.0.into_iter().map(|finding| finding.what);
         (facts, all.filter(|what| !what.ends_with(" is missing")).collect())
     }
@@ -304,6 +326,18 @@ mod tests {
         assert_eq!(findings, [""; 0]);
         assert_eq!(facts.revisions, image.rows.len() as u64);
         assert_eq!(facts.keys, image.live.len() as u64);
+    }
+
+    #[test]
+    fn scan_has_the_offset_of_each_scattered_row() {
+        let image = AgedImage::new(|_| {});
+        let mut scanned = Vec::new();
+        check_content(&image, |keys| scanned.extend(keys.unwrap().rows())).unwrap();
+        assert_eq!(scanned.len(), image.rows.len());
+        for ((row, offset, length), (key, kv)) in scanned.into_iter().zip(&image.rows) {
+            assert_eq!(row, RowKey::decode(key).unwrap());
+            assert_eq!(image.bytes(offset, length).unwrap(), prost::Message::encode_to_vec(kv));
+        }
     }
 
     #[test]

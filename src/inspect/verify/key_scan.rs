@@ -1,8 +1,10 @@
 //! Checks the rows of a healthy bucket `key`, from the leaves that the structural check reads.
 //!
 //! That check reads the file in file order. This module packs what [`History`] needs from each row,
-//! and then replays the rows in revision order. It keeps no keys or offsets, so it cannot describe
-//! a problem. At the first one it gives up, and `rows` walks the bucket in key order.
+//! and then replays the rows in revision order. It keeps no keys, so it cannot describe a problem.
+//! At the first one it gives up, and `rows` walks the bucket in key order.
+//!
+//! [`KeyScan::rows`] locates each row, so that the match with the WAL needs no walk of its own.
 
 use std::collections::BTreeSet;
 use std::convert::Infallible;
@@ -24,10 +26,18 @@ pub(super) type KeyChunk = LeafChunk<LeafFacts, u8, Doubt>;
 
 #[derive(Default)]
 pub(super) struct LeafFacts {
+    /// The file offset of the first row's key.
+    start: u64,
+    /// The number of pages, with the overflow pages.
+    pages: u32,
+    rows: u16,
     /// The number of rows that create a key.
     creations: u16,
     has_kubernetes_keys: bool,
 }
+
+/// All rows of bucket `key`. Each is [plausible](KeyValue::is_plausible), and the tree is sound.
+pub(crate) struct KeyScan(RowTable<LeafFacts, u8>);
 
 /// The result for a bucket in which every row agrees with the previous row of its key.
 pub(super) struct Summary {
@@ -40,19 +50,21 @@ pub(super) struct Summary {
 /// A row without its value, and with a fingerprint as its key.
 ///
 /// ```text
-/// fingerprint: 12 bytes | flags: u8 | varints: main, sub, create ^ main, modified ^ main, version, lease
+/// fingerprint: 12 bytes | flags: u8 | varints: main, sub, create ^ main, version, lease, length
 /// ```
 struct Record<'a> {
     key: Fingerprint,
     row: RowKey,
     kv: KeyValue<'a>,
+    /// The length of the encoded `KeyValue`.
+    length: usize,
 }
 
 const TOMBSTONE: u8 = 1;
 const EMPTY_KEY: u8 = 2;
 
 impl<'a> Record<'a> {
-    fn pack(out: &mut Vec<u8>, key: Fingerprint, row: RowKey, kv: &KeyValue<'_>) {
+    fn pack(out: &mut Vec<u8>, key: Fingerprint, row: RowKey, kv: &KeyValue<'_>, length: usize) {
         let Revision { main, sub } = row.revision;
         out.extend_from_slice(&key.0);
         let mut flags = 0;
@@ -63,7 +75,7 @@ impl<'a> Record<'a> {
             flags |= EMPTY_KEY;
         }
         out.push(flags);
-        for number in [main, sub, kv.create ^ main, kv.modified ^ main, kv.version, kv.lease] {
+        for number in [main, sub, kv.create ^ main, kv.version, kv.lease, length as i64] {
             varint(out, number.cast_unsigned());
         }
     }
@@ -74,35 +86,43 @@ impl<'a> Record<'a> {
         let (key, rest) = packed.split_first_chunk().expect("`pack` wrote the fingerprint");
         let flags = rest[0];
         let mut numbers = Wire::new(&rest[1..]);
-        let [main, sub, create, modified, version, lease] =
+        let [main, sub, create, version, lease, length] =
             [(); 6].map(|()| numbers.varint().expect("`pack` wrote six varints").cast_signed());
         let row = RowKey { revision: Revision::new(main, sub), tombstone: flags & TOMBSTONE != 0 };
         let kv = KeyValue {
             key: if flags & EMPTY_KEY == 0 { key } else { &[] },
             create: create ^ main,
-            modified: modified ^ main,
+            // Only a put has a version.
+            modified: if version == 0 { 0 } else { main },
             version,
             value: &[],
             lease,
         };
-        (Self { key: Fingerprint(*key), row, kv }, &rest[1 + numbers.at()..])
+        let length = length as usize;
+        (Self { key: Fingerprint(*key), row, kv, length }, &rest[1 + numbers.at()..])
     }
 }
 
 pub(super) fn add_leaf(chunk: &mut KeyChunk, page: &Page<'_>, seed: &RandomState) {
     chunk.add(page, |out| {
-        let mut facts = LeafFacts::default();
+        let mut facts = LeafFacts {
+            start: page.offset() + page.leaf_range(0).map_err(|_| Doubt)?.1 as u64,
+            pages: page.header().overflow.saturating_add(1),
+            rows: page.header().count,
+            ..LeafFacts::default()
+        };
         for element in 0..page.count() {
             let (flags, start, middle, end) = page.leaf_range(element).map_err(|_| Doubt)?;
             let row = RowKey::decode(&page.bytes()[start..middle]).map_err(|_| Doubt)?;
             let kv = KeyValue::decode(&page.bytes()[middle..end]).map_err(|_| Doubt)?;
             if flags != 0
-                || kv.key.is_empty() && !is_revision_bump(row, &kv)
+                || middle - start != row.encoded_len()
+                || !kv.is_plausible(row, end - middle)
                 || Zeros::of(&kv, page.offset() + end as u64).is_suspect()
             {
                 return Err(Doubt);
             }
-            Record::pack(out, Fingerprint::new(seed, kv.key), row, &kv);
+            Record::pack(out, Fingerprint::new(seed, kv.key), row, &kv, end - middle);
             if kv.version == 1 {
                 facts.creations += 1;
             }
@@ -114,8 +134,39 @@ pub(super) fn add_leaf(chunk: &mut KeyChunk, page: &Page<'_>, seed: &RandomState
     });
 }
 
-pub(super) fn summarize(chunks: Vec<KeyChunk>) -> Result<Summary, Doubt> {
-    let table = RowTable::new(chunks)?;
+impl KeyScan {
+    pub(super) fn new(chunks: Vec<KeyChunk>) -> Result<Self, Doubt> {
+        RowTable::new(chunks).map(Self)
+    }
+
+    pub(crate) fn row_count(&self) -> usize {
+        self.0.leaves.iter().map(|leaf| usize::from(leaf.facts.rows)).sum()
+    }
+
+    /// Returns the number of pages that the leaves take.
+    pub(crate) fn page_count(&self) -> u64 {
+        self.0.leaves.iter().map(|leaf| u64::from(leaf.facts.pages)).sum()
+    }
+
+    /// Returns each row in revision order, with the offset and the length of its `KeyValue`.
+    pub(crate) fn rows(&self) -> impl Iterator<Item = (RowKey, u64, usize)> {
+        self.0.leaves.iter().flat_map(|leaf| {
+            let mut rest = self.0.items(leaf);
+            // The structural check has shown that each row starts where the previous one ends, and
+            // `add_leaf` has checked the length of each row key.
+            let mut end = leaf.facts.start;
+            (0..leaf.facts.rows).map(move |_| {
+                let record;
+                (record, rest) = Record::unpack(rest);
+                let offset = end + record.row.encoded_len() as u64;
+                end = offset + record.length as u64;
+                (record.row, offset, record.length)
+            })
+        })
+    }
+}
+
+pub(super) fn summarize(KeyScan(table): &KeyScan) -> Result<Summary, Doubt> {
     // The set grows further only for the keys whose first row has been compacted.
     let creations = table.leaves.iter().map(|leaf| usize::from(leaf.facts.creations)).sum();
     // The location of each key's latest row, as `location << 1 | has_lease`.
@@ -136,7 +187,7 @@ pub(super) fn summarize(chunks: Vec<KeyChunk>) -> Result<Summary, Doubt> {
         }
         std::hint::black_box(latest.warm(&hashes));
         hashes.clear();
-        for (Record { key, row, kv }, location) in records.drain(..) {
+        for (Record { key, row, kv, .. }, location) in records.drain(..) {
             let mut previous = None;
             if !is_revision_bump(row, &kv) {
                 let has_lease = !row.tombstone && kv.lease != 0;

@@ -46,6 +46,7 @@ pub use crate::recovery::verify;
 pub(crate) use cross_check::StartFiles;
 pub(crate) use database::find_wrong_hash;
 pub(crate) use findings::FindingCause;
+pub(crate) use key_scan::KeyScan;
 pub use report::{As, DatabaseFacts, Finding, Kind, LogFacts, Place, Report, Severity};
 pub use run::VerifyError;
 pub(crate) use run::{Examination, MatchWal, examine};

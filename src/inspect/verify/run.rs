@@ -4,7 +4,7 @@ use std::path::{Path, PathBuf};
 
 use super::cross_check::{RaftFiles, StartFiles};
 use super::findings::{FindingCause, Findings};
-use super::{As, DatabaseFacts, Kind, Report, Severity, database, single_file};
+use super::{As, DatabaseFacts, KeyScan, Kind, Report, Severity, database, single_file};
 use crate::base::disk::Image;
 use crate::format::data_dir::{self, DataDir};
 use crate::format::wal::{self, Wal};
@@ -61,7 +61,8 @@ pub(crate) struct Examination {
 }
 
 /// Replaces [`wal::check`], and also returns whether the database agrees with the WAL.
-pub(crate) type MatchWal = fn(&dyn Image, &Wal) -> (wal::Report, bool);
+pub(crate) type MatchWal<'a> =
+    &'a dyn Fn(&dyn Image, Option<&KeyScan>, &Wal) -> (wal::Report, bool);
 
 /// Takes the database after it is verified, so that a further check sees the same commit. The last
 /// argument is the index of the WAL's last entry.
@@ -73,7 +74,7 @@ pub(crate) fn examine(
     taken_for: Option<As>,
     wal: Option<&Path>,
     opening: &Opening,
-    match_wal: Option<MatchWal>,
+    match_wal: Option<MatchWal<'_>>,
     on_database: OnDatabase<'_>,
 ) -> Result<Examination, VerifyError> {
     let found = data_dir::Kind::of(path)?;
@@ -117,7 +118,7 @@ pub(crate) fn examine(
         }
         _ => {
             with_steady_image(path, opening, |image, live| {
-                let facts = database::check(image, kind, &mut findings)?;
+                let facts = database::check(image, kind, &mut findings, |_| {})?;
                 on_database(image, &facts, None);
                 report.database = Some(facts);
                 report.live = live;
@@ -136,20 +137,20 @@ pub(crate) fn examine(
     Ok(Examination { report, start_files, matches_wal })
 }
 
-/// Checks the database on this thread, and the other files on a second one.
+/// Checks the pages of the database, and then its rows and the other files on two threads.
 fn read_directory(
     directory: &DataDir,
     opening: &Opening,
     report: &mut Report,
     findings: &mut Findings,
-    match_wal: Option<MatchWal>,
+    match_wal: Option<MatchWal<'_>>,
     on_database: OnDatabase<'_>,
 ) -> Result<Option<RaftFiles>, VerifyError> {
-    let read_raft = |image: Option<&dyn Image>, live| {
+    let read_raft = |image: Option<&dyn Image>, keys: Option<&KeyScan>, live| {
         let mut found = Findings::default();
         let files =
             RaftFiles::read(directory, live, &mut found, |wal| match match_wal.zip(image) {
-                Some((match_wal, image)) => match_wal(image, wal),
+                Some((match_wal, image)) => match_wal(image, keys, wal),
                 None => (wal::check(wal), false),
             });
         (files, found)
@@ -162,17 +163,11 @@ fn read_directory(
     } else {
         let checked = with_steady_image(&file, opening, |image, live| {
             report.live = live;
-            let facts = std::thread::scope(|scope| {
-                let builder = std::thread::Builder::new();
-                let thread = builder.spawn_scoped(scope, || read_raft(Some(image), live));
-                let facts = database::check(image, Kind::DataDir, findings);
-                raft = thread.ok().map(|thread| {
-                    thread.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic))
-                });
-                facts
+            let facts = database::check(image, Kind::DataDir, findings, |keys| {
+                raft = Some(read_raft(Some(image), keys, live));
             })?;
-            let (files, _) = raft.get_or_insert_with(|| read_raft(Some(image), live));
-            on_database(image, &facts, files.as_ref().and_then(RaftFiles::last_index));
+            let files = raft.as_ref().and_then(|(files, _)| files.as_ref());
+            on_database(image, &facts, files.and_then(RaftFiles::last_index));
             Ok::<_, VerifyError>(facts)
         });
         match checked.as_ref().err().and_then(VerifyError::io_error) {
@@ -181,7 +176,7 @@ fn read_directory(
             None => report.database = Some(checked?),
         }
     }
-    let (files, mut found) = raft.unwrap_or_else(|| read_raft(None, report.live));
+    let (files, mut found) = raft.unwrap_or_else(|| read_raft(None, None, report.live));
     findings.0.append(&mut found.0);
     Ok(files)
 }

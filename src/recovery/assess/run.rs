@@ -25,7 +25,10 @@ pub(crate) enum Depth {
     WithoutReplay,
     /// Only checks whether the database matches the WAL. To list the differences, the caller calls
     /// [`compare_with_wal`].
-    MatchOnly,
+    MatchOnly {
+        /// The most rows, and the most WAL entries, for which the match is tried.
+        limit: Option<u64>,
+    },
     Full,
 }
 
@@ -52,9 +55,12 @@ pub(crate) fn assess(
     taken_for: Option<As>,
     depth: Depth,
 ) -> Result<Examination, VerifyError> {
-    let match_wal: Option<MatchWal> = match depth {
+    let match_wal: Option<MatchWal<'_>> = match depth {
         Depth::WithoutReplay => None,
-        Depth::MatchOnly | Depth::Full => Some(check_and_match),
+        Depth::MatchOnly { limit } => {
+            Some(&move |image, scan, wal| check_and_match(image, scan, wal, limit))
+        }
+        Depth::Full => Some(&|image, scan, wal| check_and_match(image, scan, wal, None)),
     };
     let mut faults = Vec::new();
     let mut result = examine(

@@ -12,6 +12,7 @@ use super::tree::{LostPages, RecoveredTree, Walk};
 use crate::base::disk::Image;
 use crate::format::mvcc::Revision;
 use crate::format::schema::Bucket;
+use crate::inspect::verify::KeyScan;
 use crate::recovery::buckets::Buckets;
 use crate::recovery::rows::{END, Row, RowSource, merge};
 use crate::recovery::span::Span;
@@ -163,11 +164,18 @@ impl RecoveredDatabase {
 }
 
 /// Returns the rows and the tree of the last commit, unless [`RecoveredDatabase::read`] would find
-/// damage.
-pub(in crate::recovery) fn read_intact(image: &dyn Image) -> Option<(Vec<Row>, RecoveredTree)> {
+/// damage. Without a `scan`, this walks bucket `key`.
+pub(in crate::recovery) fn read_intact(
+    image: &dyn Image,
+    scan: Option<&KeyScan>,
+) -> Option<(Vec<Row>, RecoveredTree)> {
     let pages = Pages::open(image);
     let last = Commit::read(&pages, *pages.meta_roots.first()?);
-    let Walk { rows, tree, .. } = Walk::read(&pages, &last, &Buckets::default(), false)?;
+    // Only a walk finds the rows of a leaf whose count has become 0.
+    let Walk { rows, tree, .. } = match scan.filter(|scan| scan.row_count() > 0) {
+        Some(scan) => Walk::of_scan(&pages, &last, scan)?,
+        None => Walk::read(&pages, &last, &Buckets::default(), false)?,
+    };
     (tree.is_intact && tree.index.is_some()).then_some((rows, tree))
 }
 

@@ -10,6 +10,7 @@ use super::stale::{RootReach, RootState, Signs, may_be_subtree, root_state};
 use crate::format::bolt::{Page, Root};
 use crate::format::mvcc::{Revision, RowKey};
 use crate::format::schema::Bucket;
+use crate::inspect::verify::KeyScan;
 use crate::recovery::buckets::Buckets;
 use crate::recovery::rows::{END, Row, RowSource, START, gaps};
 use crate::recovery::span::{Span, union};
@@ -75,7 +76,7 @@ pub(super) struct Walk {
     /// This is the last commit of the file.
     pub(super) is_last: bool,
     pub(super) damaged: bool,
-    /// The pages of the intact leaves.
+    /// The pages of the intact leaves. This is empty after [`Self::of_scan`].
     pub(super) used: Vec<bool>,
 }
 
@@ -90,8 +91,32 @@ impl Walk {
         fallback: &Buckets,
         may_be_stale: bool,
     ) -> Option<Self> {
+        let leaves = Leaves::read(pages, commit.buckets.get(&Bucket::Key)?, &[]);
+        Self::of_leaves(pages, commit, fallback, may_be_stale, leaves)
+    }
+
+    /// Like [`Self::read`] for the last commit, but takes its rows from `scan`.
+    pub(super) fn of_scan<'i>(
+        pages: &Pages<'i>,
+        last: &Commit<'i>,
+        scan: &KeyScan,
+    ) -> Option<Self> {
+        let mut rows = Vec::with_capacity(scan.row_count());
+        for (key, offset, length) in scan.rows() {
+            rows.push(Row::at(key, offset, length, RowSource::Tree)?);
+        }
+        let leaves = Leaves { rows, page_count: scan.page_count(), ..Leaves::default() };
+        Self::of_leaves(pages, last, &Buckets::default(), false, leaves)
+    }
+
+    fn of_leaves<'i>(
+        pages: &Pages<'i>,
+        commit: &Commit<'i>,
+        fallback: &Buckets,
+        may_be_stale: bool,
+        mut leaves: Leaves,
+    ) -> Option<Self> {
         let root = commit.buckets.get(&Bucket::Key)?;
-        let mut leaves = Leaves::read(pages, root, &[]);
         let buckets = commit.read_buckets(pages, fallback);
         let meta = buckets.meta();
         let mut compacted = buckets.compacted();
@@ -185,11 +210,14 @@ impl Walk {
 }
 
 /// What is readable below the root of bucket `key`.
+#[derive(Default)]
 struct Leaves {
     /// The rows of the intact leaves.
     rows: Vec<Row>,
     /// The pages of those leaves.
     used: Vec<bool>,
+    /// The number of those pages. A scan has only this number, and leaves `used` empty.
+    page_count: u64,
     /// The ranges of the other pages.
     losses: Vec<LostPages>,
     /// One of the other pages is valid, but belongs elsewhere.
@@ -242,7 +270,8 @@ impl Leaves {
             let estimate = leaves.and_then(|leaves| (leaves * row_count).checked_div(leaf_count));
             LostPages { rows, leaves, estimate }
         });
-        Self { rows, used, losses: losses.collect(), has_misplaced_page }
+        let page_count = used.iter().filter(|used| **used).count() as u64;
+        Self { rows, used, page_count, losses: losses.collect(), has_misplaced_page }
     }
 
     /// Counts a leaf as lost if it has a row that the compaction at revision `finished` removed.
@@ -269,7 +298,7 @@ impl Leaves {
         RootReach {
             revision: self.rows.last().map_or(1, |row| row.main),
             rows: self.rows.len() as u64,
-            pages: self.used.iter().filter(|used| **used).count() as u64,
+            pages: self.page_count,
         }
     }
 

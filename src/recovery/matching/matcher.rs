@@ -9,6 +9,7 @@ use crate::format::schema::Bucket;
 use crate::format::wal::{
     self, Cursor, Entry, EntryKind, EntryPayload, Located, RecordKind, SnapshotRecord, Wal,
 };
+use crate::inspect::verify::KeyScan;
 use crate::pb::etcdserverpb::InternalRaftRequest;
 use crate::pb::etcdserverpb::alarm_request::AlarmAction;
 use crate::recovery::database::{RecoveredTree, read_intact};
@@ -16,8 +17,15 @@ use crate::recovery::rows::Table;
 use crate::store::RequestOperation;
 
 /// Checks a WAL. Also returns whether the database in `image` is proven to agree with it.
-pub(in crate::recovery) fn check_and_match(image: &dyn Image, wal: &Wal) -> (wal::Report, bool) {
-    let mut matcher = Matcher::new(image, wal).ok();
+///
+/// The match gives up at once if there are more rows or applied entries than `limit`.
+pub(in crate::recovery) fn check_and_match(
+    image: &dyn Image,
+    scan: Option<&KeyScan>,
+    wal: &Wal,
+    limit: Option<u64>,
+) -> (wal::Report, bool) {
+    let mut matcher = Matcher::new(image, scan, wal, limit).ok();
     let report = wal::check_and_visit(wal, |located| {
         if matcher.as_mut().is_some_and(|matcher| matcher.record(located).is_err()) {
             matcher = None;
@@ -60,10 +68,23 @@ struct Matcher<'i> {
 }
 
 impl<'i> Matcher<'i> {
-    fn new(image: &'i dyn Image, wal: &Wal) -> Result<Self, Doubt> {
+    fn new(
+        image: &'i dyn Image,
+        scan: Option<&KeyScan>,
+        wal: &Wal,
+        limit: Option<u64>,
+    ) -> Result<Self, Doubt> {
+        if let Some(limit) = limit {
+            // Without a scan, only a walk of the whole bucket would show the number of rows.
+            require(scan.is_some_and(|scan| scan.row_count() as u64 <= limit))?;
+        }
         let (first_index, starts_empty) = read_head(wal);
         let base = first_index.ok_or(Doubt)?.saturating_sub(1);
-        let (rows, tree) = read_intact(image).ok_or(Doubt)?;
+        let (rows, tree) = read_intact(image, scan).ok_or(Doubt)?;
+        let applied = tree.index.ok_or(Doubt)?;
+        if let Some(limit) = limit {
+            require(applied.saturating_sub(base) <= limit)?;
+        }
         require(tree.buckets.get(Bucket::Alarm).is_empty())?;
         let table = Table { rows, files: vec![image], spill: None };
         let mut keys = KeySpace::new(table, &tree, starts_empty);
@@ -71,7 +92,7 @@ impl<'i> Matcher<'i> {
             keys.find_compacted_start(wal, base, &tree)?;
         }
         Ok(Self {
-            applied: tree.index.ok_or(Doubt)?,
+            applied,
             last_index: None,
             keys,
             leases: LeaseTable::new(starts_empty),

@@ -146,7 +146,8 @@ pub(super) struct Findings {
 
 impl Findings {
     pub(super) fn of(input: RecoveryInput<'_>, usage: InputUsage) -> Result<Self, VerifyError> {
-        let mut found = assess_for(input, usage)?;
+        let limit = if usage == InputUsage::Read { Some(MAX_COMPARED) } else { None };
+        let mut found = assess(input, Some(As::Database), Depth::MatchOnly { limit })?;
         let lacks_writes =
             needs_comparison(&found, usage) && compare_with_wal(input, &mut found.report);
         let (harmful, harmless): (Vec<_>, Vec<_>) = found
@@ -179,19 +180,6 @@ impl Findings {
     }
 }
 
-/// Assesses an input, and tries the match wherever it can spare the slower comparison.
-fn assess_for(input: RecoveryInput<'_>, usage: InputUsage) -> Result<Examination, VerifyError> {
-    // A read compares the database with the WAL only if the input is small or damaged. Only an
-    // assessment shows that, and a damaged input never matches.
-    if usage == InputUsage::Read {
-        let found = assess(input, Some(As::Database), Depth::WithoutReplay)?;
-        if !needs_comparison(&found, usage) || found.report.verdict() > Severity::Torn {
-            return Ok(found);
-        }
-    }
-    assess(input, Some(As::Database), Depth::MatchOnly)
-}
-
 /// Returns whether to compare the rows with their WAL entries, which finds a changed value.
 fn needs_comparison(found: &Examination, usage: InputUsage) -> bool {
     let (Some(database), Some(log)) = (&found.report.database, &found.report.log) else {
@@ -215,7 +203,9 @@ fn needs_comparison(found: &Examination, usage: InputUsage) -> bool {
     if usage != InputUsage::Read {
         return true;
     }
-    let is_cheap = database.revisions.max(log.records) <= MAX_COMPARED;
+    let before_first = log.first_index.unwrap_or(0).saturating_sub(1);
+    let entries = log.last_index.unwrap_or(0).saturating_sub(before_first);
+    let is_cheap = database.revisions.max(entries) <= MAX_COMPARED;
     let is_suspect = found.report.verdict() == Severity::Damaged;
     is_cheap || is_suspect
 }

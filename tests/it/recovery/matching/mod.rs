@@ -8,6 +8,7 @@ use std::cell::Cell;
 use std::fs;
 
 use etcdkit::pb::etcdserverpb::compare::CompareResult;
+use etcdkit::pb::etcdserverpb::request_op::Request;
 use etcdkit::pb::etcdserverpb::{LeaseGrantRequest, LeaseRevokeRequest, PutRequest};
 use etcdkit::pb::mvccpb::KeyValue;
 use etcdkit::testing::disk::simulator::each_seed;
@@ -31,7 +32,7 @@ use crate::support::wal_records::{entry, entry_position, term_of};
 const ENTRIES: u64 = 80;
 
 fn is_matched(work: &Workspace) -> bool {
-    matches_wal(&work.path("data"))
+    matches_wal(&work.path("data"), None)
 }
 
 /// Returns a member that has applied a workload, and the index of the workload's first entry.
@@ -105,6 +106,19 @@ fn spoil(healthy: &Workspace, other: &Workspace, first: u64, random: &mut Rng) -
         _ => change_row(&work, random),
     }
     work
+}
+
+#[test]
+fn match_is_tried_only_within_its_limit() {
+    let puts = (0..40).map(|n| Request::RequestPut(requests::put(&format!("k{n}"), "x")));
+    let many_rows = Workspace::serving([WriteRequest::Txn(Box::new(requests::txn(puts)))]);
+    assert!(matches_wal(&many_rows.path("data"), Some(40)));
+    assert!(!matches_wal(&many_rows.path("data"), Some(39)));
+
+    let deletes = (0..40).map(|_| delete("missing", ""));
+    let many_entries = Workspace::serving(deletes.chain([put("k", "x")]));
+    assert!(matches_wal(&many_entries.path("data"), Some(60)));
+    assert!(!matches_wal(&many_entries.path("data"), Some(40)));
 }
 
 #[test]
