@@ -82,8 +82,8 @@ pub mod recovery {
     use crate::inspect::verify::Finding;
     use crate::recovery::{Depth, RecoveryInput, assess, compare_with_wal};
 
-    /// Returns whether `verify` accepts a data directory without the solver. A reader
-    /// has a `limit` for the rows and the entries.
+    /// Returns whether `verify` accepts a data directory without the solver. `limit` is the most
+    /// rows, and the most applied entries, to match.
     pub fn matches_wal(path: &Path, limit: Option<u64>) -> bool {
         let input = RecoveryInput { path, wal_dir: None, opening: &Default::default() };
         assess(input, None, Depth::MatchOnly { limit }).expect("a readable input").matches_wal

@@ -227,7 +227,7 @@ impl<'a> KeyValue<'a> {
         numbers.iter().chain(&bytes).sum()
     }
 
-    /// Returns whether etcd can have stored this in `length` bytes, under the key `row`.
+    /// Returns whether etcd could have stored this `KeyValue` in `length` bytes, under `row`.
     #[inline]
     pub(crate) fn is_plausible(&self, row: RowKey, length: usize) -> bool {
         let Revision { main, sub } = row.revision;

@@ -16,8 +16,10 @@ use crate::format::mvcc::RowKey;
 use crate::format::schema::{Bucket, Meta, StorageVersion, Version};
 use crate::inspect::{Database, OpenError, trailer};
 
+/// Checks the SHA-256, the pages and the rows.
+///
 /// `after_scan` runs after the pages are checked, while another thread checks the rows. It gets the
-/// scan of bucket `key`, unless that scan has given up.
+/// scan of bucket `key`, unless the tree has a finding or a row is doubtful.
 pub(super) fn check(
     image: &dyn Image,
     kind: Kind,

@@ -26,7 +26,7 @@ pub(crate) enum Depth {
     /// Only checks whether the database matches the WAL. To list the differences, the caller calls
     /// [`compare_with_wal`].
     MatchOnly {
-        /// The most rows, and the most WAL entries, for which the match is tried.
+        /// The most rows, and the most applied entries, to match. `None` matches any number.
         limit: Option<u64>,
     },
     Full,

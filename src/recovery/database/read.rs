@@ -171,7 +171,7 @@ pub(in crate::recovery) fn read_intact(
 ) -> Option<(Vec<Row>, RecoveredTree)> {
     let pages = Pages::open(image);
     let last = Commit::read(&pages, *pages.meta_roots.first()?);
-    // Only a walk finds the rows of a leaf whose count has become 0.
+    // A scan is also empty if the count of the root leaf has become 0. Only a walk notices that.
     let Walk { rows, tree, .. } = match scan.filter(|scan| scan.row_count() > 0) {
         Some(scan) => Walk::of_scan(&pages, &last, scan)?,
         None => Walk::read(&pages, &last, &Buckets::default(), false)?,

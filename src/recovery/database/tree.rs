@@ -216,7 +216,7 @@ struct Leaves {
     rows: Vec<Row>,
     /// The pages of those leaves.
     used: Vec<bool>,
-    /// The number of those pages. A scan has only this number, and leaves `used` empty.
+    /// The number of those pages. After a scan, `used` is empty.
     page_count: u64,
     /// The ranges of the other pages.
     losses: Vec<LostPages>,

@@ -18,7 +18,7 @@ use crate::store::RequestOperation;
 
 /// Checks a WAL. Also returns whether the database in `image` is proven to agree with it.
 ///
-/// The match gives up at once if there are more rows or applied entries than `limit`.
+/// With a `limit`, the match needs a scan, and at most that many rows and applied entries.
 pub(in crate::recovery) fn check_and_match(
     image: &dyn Image,
     scan: Option<&KeyScan>,
