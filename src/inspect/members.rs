@@ -11,7 +11,6 @@
 //! entry between their indexes changes that member. [`Roster`] skips the changes that etcd rejects.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::convert::Infallible;
 use std::path::{Path, PathBuf};
 
 use super::unapplied::{UnappliedError, unreadable};
@@ -22,8 +21,7 @@ use crate::format::schema::{self, Bucket, LoggedChange, Membership as _, Roster,
 use crate::format::snap::{self, Attributes, FileKind, Snap};
 use crate::format::wal::{
     self, Access, Break, ConfChangeType, Entry, EntryKind, EntryPayload, Listing, Metadata,
-    ReadAllError, SnapshotRecord, Start, Wal, first_metadata, read_across, read_all,
-    valid_snapshots,
+    ReadAllError, ScannedWal, SnapshotRecord, Start, Wal, first_metadata,
 };
 use crate::pb::raftpb::ConfState;
 
@@ -171,7 +169,15 @@ pub fn members(
     wal: Option<&Path>,
     opening: &Opening,
 ) -> Result<MembersReport, crate::format::data_dir::Error> {
-    let data_dir = DataDir::open(path)?.with_wal_in(wal);
+    Ok(read_members(&DataDir::open(path)?.with_wal_in(wal), None, opening))
+}
+
+/// Like [`members`]. `scanned` is the WAL of a stopped member, if the caller has read it.
+pub(crate) fn read_members(
+    data_dir: &DataDir,
+    scanned: Option<&ScannedWal>,
+    opening: &Opening,
+) -> MembersReport {
     let mut left_out = Vec::new();
     let database = of_database(&data_dir.database(), opening).map_err(|error| error.to_string());
     let database = database.map(|(found, problems)| {
@@ -182,7 +188,7 @@ pub fn members(
     let (snap, snap_is_damaged) = of_snap(&data_dir.snap(), &mut left_out, &mut conflicts);
     let mut log = WalMembership::default();
     let others = [snap.as_ref().ok(), database.as_ref().ok()];
-    let read = log.read(data_dir.wal(), others).map_err(|error| error.to_string());
+    let read = log.read(data_dir.wal(), scanned, others).map_err(|error| error.to_string());
     // A server accepts a torn tail, but the WAL must still reach the index of the database and of
     // the `.snap` file.
     let applied = [&database, &snap].into_iter().flatten().map(|source| source.index).max();
@@ -199,7 +205,7 @@ pub fn members(
     };
     let between = disagreements(&report, &log);
     report.disagreements.extend(between);
-    Ok(report)
+    report
 }
 
 /// Returns the database's membership, and an error message for each unreadable record.
@@ -383,28 +389,29 @@ impl WalMembership {
     fn read(
         &mut self,
         directory: &Path,
+        scanned: Option<&ScannedWal>,
         others: [Option<&Membership>; 2],
     ) -> Result<(), UnappliedError> {
-        let listing = Listing::read(directory)?;
-        if listing.segments.is_empty() {
-            return Err(wal::Error::NoSegment { folder: directory.to_owned() }.into());
-        }
-        let wal = Wal::open(&listing, 0..listing.segments.len(), Access::Mapped)?;
-        self.writer = first_metadata(&wal);
+        let scanned = match scanned {
+            Some(scanned) => scanned,
+            None => &scan_wal(directory)?,
+        };
+        let wal = &scanned.wal;
+        self.writer = first_metadata(wal);
         self.membership.file = directory.to_owned();
         let failed = |error: ReadAllError, start| {
             let (at, reason) = error.message(start);
-            unreadable(&wal, at, reason)
+            unreadable(wal, at, reason)
         };
-        let first = listing.segments.first().map_or(0, |(name, _)| name.index);
+        let first = wal.segments().first().map_or(0, |segment| segment.name.index);
         // Start after the last snapshot from a leader, because that snapshot replaces all earlier
-        // entries. An error is ignored here, because `read_all` below reports it.
-        let across = read_across(&wal, first.saturating_sub(1));
-        let first = first.max(across.map_or(0, |summary| summary.base() + 1));
+        // entries. If the scan has failed, `read_all` below reports why.
+        let first = first.max(scanned.summary().map_or(0, |summary| summary.base() + 1));
         let base = if first <= 1 {
             SnapshotRecord::default()
         } else {
-            let marks = valid_snapshots(&wal).map_err(|error| failed(error, Start::default()))?;
+            let marks =
+                scanned.valid_snapshots().map_err(|error| failed(error, Start::default()))?;
             // Skip a snapshot record if the entries that follow it were purged.
             let has_successors = |mark: &&SnapshotRecord| mark.index.saturating_add(1) >= first;
             let with_members =
@@ -423,10 +430,10 @@ impl WalMembership {
             }
         };
         let start = Start { index: base.index, term: base.term };
-        let summary = read_all(&wal, start).map_err(|error| failed(error, start))?;
+        let summary = scanned.read_all(start).map_err(|error| failed(error, start))?;
         self.base = base.index;
-        self.last = summary.last_index.unwrap_or(base.index);
-        let why = |torn: &Break| unreadable(&wal, torn.at, torn.message()).to_string();
+        self.last = summary.last_index.unwrap_or(0).max(base.index);
+        let why = |torn: &Break| unreadable(wal, torn.at, torn.message()).to_string();
         self.torn = summary.torn.as_ref().map(why);
         if let Some(state) = &base.conf_state {
             self.membership.members.extend(configuration(state));
@@ -434,12 +441,11 @@ impl WalMembership {
         self.begin(others.into_iter().flatten());
         let commit = summary.hard_state.commit();
         self.membership.index = commit;
-        let Ok(failed_at) = summary.visit_above::<Infallible>(&wal, 0, |entry| {
+        let failed_at = scanned.visit_others(&summary, base.index, |entry| {
             self.entry(entry, entry.index <= commit);
-            Ok(())
         });
         if let Some(at) = failed_at {
-            return Err(unreadable(&wal, at, wal::REREAD_FAILED.to_owned()));
+            return Err(unreadable(wal, at, wal::REREAD_FAILED.to_owned()));
         }
         self.membership.removed.sort_unstable();
         Ok(())
@@ -498,11 +504,16 @@ impl WalMembership {
     }
 }
 
+fn scan_wal(directory: &Path) -> Result<ScannedWal, UnappliedError> {
+    let listing = Listing::read(directory)?;
+    if listing.segments.is_empty() {
+        return Err(wal::Error::NoSegment { folder: directory.to_owned() }.into());
+    }
+    Ok(ScannedWal::read(Wal::open(&listing, 0..listing.segments.len(), Access::Mapped)?))
+}
+
 /// Returns a member's ID, name and client URLs, if this entry publishes them.
 fn published(entry: &Entry<'_>) -> Option<(u64, String, Vec<String>)> {
-    if entry.is_key_request() {
-        return None;
-    }
     match EntryPayload::decode(entry).ok()? {
         EntryPayload::V3(request) => {
             let request = request.cluster_member_attr_set?;

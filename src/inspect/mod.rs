@@ -73,6 +73,7 @@ pub(crate) use keyspace::hashkv::{current_revision, hashkv_after_compaction, old
 pub use keyspace::history::{BadRow, HistoryError, RowFault};
 pub(crate) use keyspace::status::status_with_usage;
 pub use keyspace::status::{Status, StatusError, status};
+pub(crate) use members::read_members;
 pub use members::{MemberFacts, MembersReport, Membership, members};
 pub use open::{
     Database, OpenError, Opening, Physical, database_path, expect_data_dir, expect_database,

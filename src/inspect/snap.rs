@@ -87,9 +87,21 @@ impl SnapListing {
             Err(_) if holds_snapshots(path) => (path.to_owned(), path.join("../wal")),
             Err(error) => return Err(error),
         };
+        Self::with_records(
+            directory,
+            snapshot_records(wal.unwrap_or(&default_wal), opening),
+            opening,
+        )
+    }
+
+    /// Lists a `snap` directory without reading the WAL. `records` decides only each file's status.
+    pub(crate) fn with_records(
+        directory: PathBuf,
+        records: Result<Vec<Start>, String>,
+        opening: &Opening,
+    ) -> Result<Self, data_dir::Error> {
         let names = snap::list(&directory)
             .map_err(|source| data_dir::Error::Io { path: directory.clone(), source })?;
-        let records = snapshot_records(wal.unwrap_or(&default_wal), opening);
         let mut listing = Self { directory, files: Vec::new(), records };
         for (path, kind) in names.iter().rev() {
             match kind {

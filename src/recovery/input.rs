@@ -59,12 +59,22 @@ impl RecoveryInput<'_> {
         &self,
         read: impl FnOnce(&dyn Image, Option<WalIndex>) -> Result<T, Error>,
     ) -> Result<T, Error> {
-        let Some(directory) = self.directory()? else {
-            return self.with_image(self.path, |image, _| read(image, None));
-        };
-        self.with_image(&self.newest_database(&directory)?, |image, is_live| {
-            read(image, Some(WalIndex::read(&directory, self.opening.no_mmap, is_live)?))
+        let directory = self.directory()?;
+        self.open_database(|image, is_live| {
+            let index = |directory| WalIndex::read(directory, self.opening.no_mmap, is_live);
+            read(image, directory.as_ref().map(index).transpose()?)
         })
+    }
+
+    /// Like [`Self::open`], without the WAL. `read` also learns whether a server has the database.
+    pub(crate) fn open_database<T>(
+        &self,
+        read: impl FnOnce(&dyn Image, bool) -> Result<T, Error>,
+    ) -> Result<T, Error> {
+        match self.directory()? {
+            Some(directory) => self.with_image(&self.newest_database(&directory)?, read),
+            None => self.with_image(self.path, read),
+        }
     }
 
     fn with_image<T>(

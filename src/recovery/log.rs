@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 use std::ops::RangeInclusive;
+use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use super::Error;
@@ -11,7 +12,7 @@ use crate::format::schema::{Bucket, LoggedChange, Roster};
 use crate::format::snap::{self, FileKind, Snap, SnapName};
 use crate::format::wal::{
     self, Access, BreakKind, Cursor, Entry, EntryKind, Listing, Located, Metadata, Position,
-    RecordKind, SegmentName, SnapshotRecord, Wal,
+    RecordKind, ScannedWal, SegmentName, SnapshotRecord, Wal, WalScanner,
 };
 use crate::inspect::logs::{LostEnd, is_truncated};
 use crate::pb::etcdserverpb::InternalRaftRequest;
@@ -43,12 +44,21 @@ impl Run {
     fn last(&self) -> u64 {
         self.first + (self.positions.len() as u64 - 1)
     }
+
+    /// Returns the positions of the entries with an index in `range`.
+    fn within(&self, range: &RangeInclusive<u64>) -> &[Position] {
+        let (from, to) = (self.first.max(*range.start()), self.last().min(*range.end()));
+        if from > to {
+            return &[];
+        }
+        &self.positions[(from - self.first) as usize..=(to - self.first) as usize]
+    }
 }
 
 /// An index of the usable entries of a WAL.
 #[derive(Debug)]
 pub(crate) struct WalIndex {
-    wal: Wal,
+    scanned: ScannedWal,
     /// The `.snap` file of the newest committed snapshot record.
     snap: Option<Snap>,
     pub(crate) summary: Summary,
@@ -65,6 +75,8 @@ pub(crate) struct Summary {
     pub(super) tail: Tail,
     /// Some record is damaged. A torn tail does not count.
     pub(super) damaged: bool,
+    /// The position just past the last record with a valid checksum.
+    end: Option<Position>,
     /// The last segment has no preallocated space left, as if another segment had followed it.
     pub(super) closed: bool,
     /// The cluster may have been restored from a snapshot, whose keys are not in the WAL.
@@ -95,7 +107,8 @@ impl WalIndex {
         // mapping.
         let access = if no_mmap || is_live { Access::Positioned } else { Access::Mapped };
         let mut wal = open(directory, access)?;
-        let mut summary = Summary::scan(&wal, None);
+        let mut scanner = WalScanner::new(&wal);
+        let mut summary = Summary::scan(&wal, None, &mut scanner);
         if is_live {
             for pause in REREAD_PAUSES {
                 // Wait and scan again. A record that the server was writing is whole by then, and
@@ -103,24 +116,54 @@ impl WalIndex {
                 let Some(until) = summary.first_break else { break };
                 std::thread::sleep(pause);
                 wal = open(directory, access)?;
-                summary = Summary::scan(&wal, Some(until));
+                scanner = WalScanner::new(&wal);
+                summary = Summary::scan(&wal, Some(until), &mut scanner);
             }
+            summary.closed = false;
+            summary.is_cut = false;
+            // The WAL keeps growing, so other readers must not rely on this scan.
+            scanner.give_up();
         }
-        for (_, kind) in &snap_files {
+        Ok(Self::new(directory, &snap_files, scanner.finish(wal), summary))
+    }
+
+    /// Indexes the undamaged WAL of a stopped member. `summary` has taken each of its records.
+    pub(crate) fn of_checked(
+        directory: &DataDir,
+        scanned: ScannedWal,
+        mut summary: Summary,
+    ) -> Self {
+        summary.finish(&scanned.wal);
+        Self::new(directory, &snap::list(&directory.snap()).unwrap_or_default(), scanned, summary)
+    }
+
+    fn new(
+        directory: &DataDir,
+        snap_files: &[(PathBuf, FileKind)],
+        scanned: ScannedWal,
+        mut summary: Summary,
+    ) -> Self {
+        for (_, kind) in snap_files {
             if let FileKind::Snap(Some(name)) = kind {
                 summary.restored |= name.term == 1;
                 summary.newest_snap_file = summary.newest_snap_file.max(name.index);
             }
         }
-        summary.closed &= !is_live;
-        summary.is_cut &= !is_live;
         let snapshots = summary.snapshots.iter().map(|record| record.index);
         let last = snapshots.fold(summary.last_index(), u64::max);
-        summary.lost_end = LostEnd::find(&wal, summary.closed, last, &snap_files);
-        let snap = summary.snapshot().and_then(|&SnapshotRecord { term, index, .. }| {
-            Snap::read(&directory.snap().join(SnapName { term, index }.to_string())).ok()
-        });
-        Ok(Self { wal, snap, summary })
+        summary.lost_end = LostEnd::find(&scanned.wal, summary.closed, last, snap_files);
+        let snap = summary.snapshot().and_then(|record| read_snap(&directory.snap(), record));
+        Self { scanned, snap, summary }
+    }
+
+    /// Returns the WAL for other readers, if it [is intact](Self::is_intact).
+    pub(crate) fn scanned(&self) -> Option<&ScannedWal> {
+        if self.is_intact() { Some(&self.scanned) } else { None }
+    }
+
+    /// Returns whether the member is stopped, and every record of its WAL is valid.
+    pub(crate) fn is_intact(&self) -> bool {
+        self.scanned.summary().is_some() && !self.summary.damaged
     }
 
     /// Returns the index ranges of consecutive usable entries, in ascending order.
@@ -174,7 +217,9 @@ impl WalIndex {
             format!("the WAL is damaged after entry {last}")
         } else if let Some(end) = summary.lost_end {
             end.to_string()
-        } else if is_truncated(&self.wal, summary.is_cut, summary.closed) && applied != Some(last) {
+        } else if is_truncated(&self.scanned.wal, summary.is_cut, summary.closed)
+            && applied != Some(last)
+        {
             format!("the last WAL segment may be truncated after entry {last}")
         } else if summary.closed && applied.is_none() {
             format!("a WAL segment may be missing after entry {last}")
@@ -236,27 +281,47 @@ impl WalIndex {
     pub(crate) fn each_entry(
         &self,
         range: RangeInclusive<u64>,
-        mut visit: impl FnMut(&Entry<'_>) -> Result<(), Error>,
+        visit: impl FnMut(&Entry<'_>) -> Result<(), Error>,
     ) -> Result<(), Error> {
-        for run in &self.summary.runs {
-            let (from, to) = (run.first.max(*range.start()), run.last().min(*range.end()));
-            if from > to {
-                continue;
-            }
-            let positions = &run.positions[(from - run.first) as usize..=(to - run.first) as usize];
-            let mut cursor = Cursor::unchecked(&self.wal, positions[0]);
-            for &at in positions {
-                // Read on from the cursor, which is cheaper than seeking. That fails if damage lies
-                // in between, so seek then.
-                if !read_on(&mut cursor, at, &mut visit)? {
-                    cursor = Cursor::unchecked(&self.wal, at);
-                    if !read_on(&mut cursor, at, &mut visit)? {
-                        return Err(Error::Changed(self.wal.path(at.segment).to_owned()));
-                    }
-                }
-            }
+        self.reread(self.summary.runs.iter().flat_map(|run| run.within(&range)).copied(), visit)
+    }
+
+    /// Visits the usable entries that are not key requests, in order.
+    pub(crate) fn each_other_entry(&self, mut visit: impl FnMut(&Entry<'_>)) -> Result<(), Error> {
+        let entries = self.scanned.other_entries().iter();
+        let usable = entries.filter(|(at, index)| self.position(*index) == Some(*at));
+        self.reread(usable.map(|(at, _)| *at), |entry| {
+            visit(entry);
+            Ok(())
+        })
+    }
+
+    fn position(&self, index: u64) -> Option<Position> {
+        let runs = &self.summary.runs;
+        let run = runs.get(runs.partition_point(|run| run.last() < index))?;
+        run.within(&(index..=index)).first().copied()
+    }
+
+    fn reread(
+        &self,
+        positions: impl Iterator<Item = Position>,
+        visit: impl FnMut(&Entry<'_>) -> Result<(), Error>,
+    ) -> Result<(), Error> {
+        match wal::reread_entries(&self.scanned.wal, positions, visit)? {
+            Some(at) => Err(Error::Changed(self.scanned.wal.path(at.segment).to_owned())),
+            None => Ok(()),
         }
-        Ok(())
+    }
+
+    /// Returns the term of the last usable entry at or below `index`, or 0.
+    pub(crate) fn term_at(&self, index: u64) -> Result<u64, Error> {
+        let last = self.summary.runs.iter().rev().find_map(|run| run.within(&(0..=index)).last());
+        let mut term = 0;
+        self.reread(last.copied().into_iter(), |entry| {
+            term = entry.term;
+            Ok(())
+        })?;
+        Ok(term)
     }
 
     /// Returns the entries that `--force-new-cluster` overwrote from `index` on, each with its
@@ -267,12 +332,11 @@ impl WalIndex {
     ) -> Result<Vec<Option<InternalRaftRequest>>, Error> {
         let runs = self.summary.discarded.iter();
         let mut found = Vec::new();
-        for &at in runs.filter(|run| run.first == index).flat_map(|run| &run.positions) {
-            read_on(&mut Cursor::unchecked(&self.wal, at), at, &mut |entry| {
-                found.push(entry.request());
-                Ok(())
-            })?;
-        }
+        let positions = runs.filter(|run| run.first == index).flat_map(|run| &run.positions);
+        self.reread(positions.copied(), |entry| {
+            found.push(entry.request());
+            Ok(())
+        })?;
         Ok(found)
     }
 
@@ -303,46 +367,33 @@ fn open(directory: &DataDir, access: Access) -> Result<Wal, Error> {
     }
 }
 
-/// Advances to the entry at `at` and visits it. Returns false if the cursor does not get there.
-fn read_on(
-    cursor: &mut Cursor<'_>,
-    at: Position,
-    visit: &mut impl FnMut(&Entry<'_>) -> Result<(), Error>,
-) -> Result<bool, Error> {
-    while let Some(Ok(located)) = cursor.next() {
-        if located.at >= at {
-            return match Entry::decode(located.record.data()) {
-                Ok(entry) if located.at == at => visit(&entry).map(|()| true),
-                _ => Ok(false),
-            };
-        }
-    }
-    Ok(false)
+/// Returns the `.snap` file of a snapshot record, if it is readable.
+pub(super) fn read_snap(folder: &Path, record: &SnapshotRecord) -> Option<Snap> {
+    let name = SnapName { term: record.term, index: record.index };
+    Snap::read(&folder.join(name.to_string())).ok()
 }
 
 impl Summary {
     /// Stops early after the record at `until`, if that and all before it in its segment are valid.
-    fn scan(wal: &Wal, until: Option<(SegmentName, u64)>) -> Self {
+    fn scan(wal: &Wal, until: Option<(SegmentName, u64)>, scanner: &mut WalScanner) -> Self {
         let mut summary = Self::default();
-        let mut end = None;
         let count = wal.segments().len();
         let mut cursor = Cursor::looking_ahead(wal);
         let place = |at: Position| wal.segments().get(at.segment).map(|one| (one.name, at.offset));
         while let Some(event) = cursor.next() {
-            if let Err(stop) = &event
-                && stop.at.segment + 1 == count
-            {
-                summary.first_break = summary.first_break.or(place(stop.at));
+            if let Err(stop) = &event {
+                scanner.give_up();
+                if stop.at.segment + 1 == count {
+                    summary.first_break = summary.first_break.or(place(stop.at));
+                }
             }
             match event {
                 // Skip a record whose checksum was not confirmed. The preceding break accounts for
                 // it.
                 Ok(located) if !located.checked => {}
                 Ok(located) => {
-                    end = Some((located.at.segment, located.at.offset + located.length));
-                    if summary.record(&located).is_none() {
-                        summary.mark(Tail::Damaged);
-                    }
+                    summary.add(&located);
+                    scanner.record(&located);
                     if summary.first_break.is_none()
                         && until.is_some()
                         && place(located.at) == until
@@ -360,13 +411,25 @@ impl Summary {
                 Err(_) => summary.mark(Tail::Damaged),
             }
         }
-        match (end, wal.segments().last()) {
-            (Some((segment, offset)), Some(last)) if segment + 1 == count => {
-                summary.closed = offset == last.image().len();
-            }
-            _ => summary.mark(Tail::Damaged),
-        }
+        summary.finish(wal);
         summary
+    }
+
+    /// Takes the next record with a valid checksum.
+    pub(crate) fn add(&mut self, located: &Located<'_>) {
+        self.end = Some(Position { offset: located.at.offset + located.length, ..located.at });
+        if self.record(located).is_none() {
+            self.mark(Tail::Damaged);
+        }
+    }
+
+    fn finish(&mut self, wal: &Wal) {
+        match (self.end, wal.segments().last()) {
+            (Some(end), Some(last)) if end.segment + 1 == wal.segments().len() => {
+                self.closed = end.offset == last.image().len();
+            }
+            _ => self.mark(Tail::Damaged),
+        }
     }
 
     fn mark(&mut self, tail: Tail) {

@@ -40,13 +40,13 @@ mod wal_history;
 #[cfg(feature = "test-util")]
 pub(crate) use assess::compare_with_wal;
 pub use assess::verify;
-pub(crate) use assess::{Depth, assess};
+pub(crate) use assess::{Depth, assess, assess_and_scan};
 pub(crate) use attribution::{ReceivingMember, RequestAttribution, Unattributed};
 pub(crate) use buckets::Buckets;
 pub(crate) use database::read_buckets;
 pub(crate) use error::Error;
 pub(crate) use input::{RecoveryInput, SalvageBase};
-pub(crate) use log::WalIndex;
+pub(crate) use log::{Summary as WalSummary, WalIndex};
 pub(crate) use logged_requests::{LoggedRequests, RequestedWrite};
 pub(crate) use salvage::{
     ListedKey, ReportedKeys, RevisionRange, SalvageOptions, SalvageReport, UncommittedWrite,

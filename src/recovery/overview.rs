@@ -11,7 +11,7 @@ use super::database::read_opened_buckets;
 use super::{Buckets, Error, RecoveryInput, WalIndex, v2_keys};
 use crate::format::data_dir::{DataDir, Kind};
 use crate::format::schema::{Bucket, Membership, Row};
-use crate::format::wal::{EntryPayload, Listing};
+use crate::format::wal::{EntryPayload, Listing, ScannedWal};
 use crate::inspect::logs::expects_snap_files;
 use crate::inspect::restored::stored_members;
 use crate::inspect::snap::SnapListing;
@@ -96,7 +96,7 @@ impl InputOverview {
     /// Fails only if nothing can be read.
     pub(crate) fn read(
         input: RecoveryInput<'_>,
-        replay: impl FnOnce() -> Result<ReplayedStore, String>,
+        replay: impl FnOnce(Option<&ScannedWal>) -> Result<ReplayedStore, String>,
     ) -> Result<Self, Error> {
         let kind = Kind::with_database(input.path)?;
         let stored = inspect::with_database(input.path, input.opening, |database| {
@@ -127,16 +127,20 @@ impl InputOverview {
         };
         overview.kind = InputKind::DataDir;
         let can_replay = overview.problems.is_empty();
-        if let Err(error) = overview.add_wal(&directory.with_wal_in(input.wal_dir), input, &buckets)
+        let directory = directory.with_wal_in(input.wal_dir);
+        let mut log = None;
+        if let Err(error) = WalIndex::read(&directory, input.opening.no_mmap, overview.live)
+            .and_then(|read| overview.add_wal(log.insert(read), &directory, input, &buckets))
         {
             overview.problems.push(error.to_string());
         }
-        if let Err(error) = overview.add_snap_files(input) {
+        if let Err(error) = overview.add_snap_files(&directory, input) {
             overview.problems.push(error.to_string());
         }
         if can_replay
             && overview.is_behind_wal()
-            && let Err(error) = replay().and_then(|replayed| overview.add_replay(&replayed))
+            && let Err(error) = replay(log.as_ref().and_then(WalIndex::scanned))
+                .and_then(|replayed| overview.add_replay(&replayed))
         {
             overview.problems.push(format!("cannot replay the WAL: {error}"));
         }
@@ -201,11 +205,11 @@ impl InputOverview {
 
     fn add_wal(
         &mut self,
+        log: &WalIndex,
         directory: &DataDir,
         input: RecoveryInput<'_>,
         buckets: &Buckets,
     ) -> Result<(), Error> {
-        let log = WalIndex::read(directory, input.opening.no_mmap, self.live)?;
         let folder = directory.wal().display();
         let segments = Listing::read(directory.wal()).map(|it| it.segments).unwrap_or_default();
         if segments.is_empty() {
@@ -229,7 +233,7 @@ impl InputOverview {
         if let Some(writer) = log.summary.metadata {
             self.member_id = Some(format!("{:x}", writer.node_id));
             self.cluster_id = Some(format!("{:x}", writer.cluster_id));
-            let report = inspect::members(input.path, input.wal_dir, input.opening)?;
+            let report = inspect::read_members(directory, log.scanned(), input.opening);
             let own = stored_members(&report).remove(&writer.node_id);
             self.member_name = own.and_then(|own| own.name).filter(|name| !name.is_empty());
         }
@@ -245,9 +249,9 @@ impl InputOverview {
             self.problems.push(format!("{folder}: {problem}"));
             return Ok(());
         }
-        self.add_cluster(&log, buckets)?;
+        self.add_cluster(log, buckets)?;
         if log.v2_store().is_some() || log.run_end(1).unwrap_or(0) >= log.snapshot_index() {
-            self.max_v2_keys = Some(v2_keys::count(&log)?);
+            self.max_v2_keys = Some(v2_keys::count(log)?);
         } else if expects_snap_files(&directory.snap(), input.opening.no_mmap) {
             let folder = directory.snap();
             let index = log.snapshot_index();
@@ -277,9 +281,13 @@ impl InputOverview {
         })
     }
 
-    fn add_snap_files(&mut self, input: RecoveryInput<'_>) -> Result<(), Error> {
+    fn add_snap_files(
+        &mut self,
+        directory: &DataDir,
+        input: RecoveryInput<'_>,
+    ) -> Result<(), Error> {
         let SnapListing { directory, mut files, .. } =
-            SnapListing::read(input.path, input.wal_dir, input.opening)?;
+            SnapListing::with_records(directory.snap(), Ok(Vec::new()), input.opening)?;
         // Drop the files that a running member has purged since the listing.
         files.retain(|file| !self.live || directory.join(&file.name).exists());
         self.problems.extend(files.iter_mut().filter_map(|file| {

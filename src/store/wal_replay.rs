@@ -38,7 +38,9 @@ use crate::format::bolt::{Db, Options};
 use crate::format::data_dir::{self, DataDir};
 use crate::format::schema::{self, Bucket, LoggedChange, Roster, Row};
 use crate::format::snap::{self, Snap, SnapName};
-use crate::format::wal::{self, Access, EntryKind, Listing, SnapshotRecord, Start, Wal};
+use crate::format::wal::{
+    self, Access, EntryKind, Listing, ScannedWal, SnapshotRecord, Start, Wal,
+};
 use crate::pb::raftpb::ConfState;
 
 /// Why a directory could not be replayed.
@@ -166,19 +168,26 @@ pub fn replay(
     wal: Option<&Path>,
     options: ReplayOptions,
 ) -> Result<ReplayedStore, ReplayError> {
-    replay_onto(&DataDir::open(path)?.with_wal_in(wal), None, options, ReplayEnd::Committed)
+    replay_onto(&DataDir::open(path)?.with_wal_in(wal), None, None, options, ReplayEnd::Committed)
 }
 
 /// Like [`replay`]. For a running member, `database` is a copy of its `member/snap/db`.
+///
+/// `scanned` is the WAL of a stopped member, if the caller has read it.
 pub(crate) fn replay_onto(
     directory: &DataDir,
     database: Option<Arc<dyn Image>>,
+    scanned: Option<&ScannedWal>,
     options: ReplayOptions,
     end: ReplayEnd,
 ) -> Result<ReplayedStore, ReplayError> {
     let access = if options.no_mmap { Access::Positioned } else { Access::Mapped };
-    let wal = open_wal(directory, access)?;
-    let snapshots = with_wal_position(&wal, wal::valid_snapshots(&wal), Start::default())?;
+    let scanned = match scanned {
+        Some(scanned) => scanned,
+        None => &ScannedWal::read(open_wal(directory, access)?),
+    };
+    let wal = &scanned.wal;
+    let snapshots = with_wal_position(wal, scanned.valid_snapshots(), Start::default())?;
     let live = database.is_some();
     let mut path = directory.database();
     let (mut locked, mut loaded, mut overlay) = match database {
@@ -192,7 +201,7 @@ pub(crate) fn replay_onto(
         if wanted.is_file() {
             path = wanted;
             (locked, loaded, overlay) = open(&path, options)?;
-        } else if wal_bridges(&wal, &snapshots, index, &newest) {
+        } else if wal_bridges(scanned, &snapshots, index, &newest) {
             // Do not warn for a running member, because it often takes a snapshot between the copy
             // of its database and the read of its WAL.
             if !live {
@@ -218,8 +227,8 @@ pub(crate) fn replay_onto(
     let begin = snapshots.iter().rfind(|snapshot| snapshot.index <= from).cloned();
     let begin = begin.unwrap_or_default();
     let start = Start { index: begin.index, term: begin.term };
-    let summary = with_wal_position(&wal, wal::read_all(&wal, start), start)?;
-    let tail = WalTail::check(directory, &wal, &summary, live)?;
+    let summary = with_wal_position(wal, scanned.read_all(start), start)?;
+    let tail = WalTail::check(directory, wal, &summary, live)?;
     if let WalTail::Torn(message) | WalTail::Corrupt(message) = &tail {
         loaded.warnings.push(message.clone());
     }
@@ -230,15 +239,15 @@ pub(crate) fn replay_onto(
     let commit = summary.hard_state.commit();
     let metadata = summary.metadata.unwrap_or_default();
     let mut roster = roster(directory, &begin, &loaded)?;
-    let changes = LoggedChange::read_after(start.index, &wal, &summary)?;
+    let changes = LoggedChange::read_after(start.index, scanned, &summary)?;
     let committed = roster.replay(&changes, Some(metadata.node_id), commit.max(from), last);
     let uncommitted_writes =
-        if committed < last { UncommittedWrites::find(&wal, &summary, committed)? } else { None };
+        if committed < last { UncommittedWrites::find(wal, &summary, committed)? } else { None };
     let is_included = uncommitted_writes.is_some_and(|writes| writes.are_included(end));
     let to = if is_included { last } else { committed };
 
     let mut replayer = Replayer::new(loaded, path)?;
-    summary.try_each_entry_above(&wal, from, |entry| -> Result<(), ReplayError> {
+    summary.try_each_entry_above(wal, from, |entry| -> Result<(), ReplayError> {
         if entry.index <= to {
             replayer.apply(entry)?;
             replayer.commit_if_due()?;
@@ -274,7 +283,7 @@ pub(crate) fn replay_onto(
 
 /// Returns whether the WAL holds every entry after `index`, up to the snapshot `newest`.
 fn wal_bridges(
-    wal: &Wal,
+    scanned: &ScannedWal,
     snapshots: &[SnapshotRecord],
     index: u64,
     newest: &SnapshotRecord,
@@ -283,12 +292,12 @@ fn wal_bridges(
     let begin = snapshots.iter().rfind(|snapshot| index > 0 && snapshot.index <= index);
     let Some(begin) = begin else { return false };
     let start = Start { index: begin.index, term: begin.term };
-    let Ok(summary) = wal::read_all(wal, start) else { return false };
+    let Ok(summary) = scanned.read_all(start) else { return false };
     // The entry at the snapshot's index must have the snapshot's term. A different term means that
     // the snapshot came from a leader and superseded the entries in this WAL.
     let mut next = index + 1;
     let mut bridged = false;
-    let read = summary.each_entry_above(wal, index, |entry| -> Result<(), ReplayError> {
+    let read = summary.each_entry_above(&scanned.wal, index, |entry| -> Result<(), ReplayError> {
         if entry.index == next {
             bridged |= (entry.index, entry.term) == (newest.index, newest.term);
             next = next.saturating_add(1);

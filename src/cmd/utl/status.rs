@@ -11,6 +11,7 @@ use crate::cmd::analysis::SummaryFormat;
 use crate::cmd::output::{Color, humanize, single_line};
 use crate::cmd::{Error, Exit, Progress, formats};
 use crate::format::input::InputSubject;
+use crate::format::wal::ScannedWal;
 use crate::inspect::logs;
 use crate::recovery::overview::{ContentFigures, FileSpan, InputKind, InputOverview};
 use crate::recovery::{self, RecoveryInput, source};
@@ -64,8 +65,8 @@ pub(super) fn run(args: &StatusArgs, context: &mut UtlContext) -> Result<Exit, E
 
 fn read(input: RecoveryInput<'_>, context: &UtlContext) -> Result<InputOverview, Error> {
     let progress = Progress::start(context.mode, "reading");
-    let replay = || {
-        let replayed = source::replay(input, ReplayEnd::Committed);
+    let replay = |scanned: Option<&ScannedWal>| {
+        let replayed = source::replay(input, scanned, ReplayEnd::Committed);
         drop(progress);
         let replayed = replayed.map_err(|error| error.to_string())?;
         let is_running = input.is_running().map_err(|error| error.to_string())?;

@@ -2,7 +2,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use super::logged_writes::LoggedWrites;
 use super::wal_content::WalContent;
+use crate::base::disk::Image;
 use crate::base::excerpt::{Excerpt, TextOrigin};
 use crate::base::release::{EtcdVersion, Version, VersionSupport};
 use crate::doctor::repair::MemberIdentity;
@@ -16,7 +18,8 @@ use crate::inspect::{self, MemberFacts, MembersReport, Membership};
 use crate::pb::etcdserverpb::AlarmType;
 use crate::pb::etcdserverpb::alarm_request::AlarmAction;
 use crate::recovery::{
-    Buckets, Depth, Error, RecoveryInput, assess, infer_auth_flag, read_buckets,
+    Buckets, Depth, Error, RecoveryInput, WalIndex, WalSummary, assess_and_scan, infer_auth_flag,
+    read_buckets,
 };
 
 pub(crate) struct DataEvidence {
@@ -50,16 +53,35 @@ pub(crate) enum Removal {
 impl DataEvidence {
     pub(crate) fn gather(input: RecoveryInput<'_>, depth: Depth) -> Result<Self, Error> {
         let directory = input.directory()?;
-        let Examination { report, start_files, .. } = assess(input, None, depth)?;
+        let mut summary = WalSummary::default();
+        let mut writes = LoggedWrites::default();
+        let (Examination { report, start_files, .. }, scanned) =
+            assess_and_scan(input, None, depth, |located| {
+                summary.add(located);
+                writes.record(located);
+            })?;
+        let members =
+            directory.as_ref().map(|it| inspect::read_members(it, scanned.as_ref(), input.opening));
         let has_unread_file = report.unread_files() > 0;
-        let content = input.open(|image, log| {
+        let read = |image: &dyn Image, log: Option<WalIndex>| {
             let mut buckets = read_buckets(image);
             let applied = buckets.meta().consistent_index;
             infer_auth_flag(&mut buckets, log.as_slice())?;
-            let wal = log.map(|log| WalContent::read(&log, &buckets, applied)).transpose()?;
+            let wal =
+                log.map(|log| WalContent::read(&log, writes, &buckets, applied)).transpose()?;
             let page_size = Metas::read(image)?.page_size.map_or(0, u64::from);
             Ok((buckets, page_size, wal.unwrap_or_default()))
-        });
+        };
+        let content = match directory.as_ref().zip(scanned) {
+            Some((directory, scanned)) => {
+                let log = WalIndex::of_checked(directory, scanned, summary);
+                input.open_database(|image, _| read(image, Some(log)))
+            }
+            None => {
+                drop(summary);
+                input.open(read)
+            }
+        };
         // Ignore the error if a file cannot be read, because the report already names that file.
         let (buckets, page_size, wal) =
             if has_unread_file { content.unwrap_or_default() } else { content? };
@@ -78,8 +100,8 @@ impl DataEvidence {
             own_facts: MemberFacts::default(),
             disagreements: Vec::new(),
         };
-        if evidence.directory.is_some() {
-            evidence.read_members(inspect::members(input.path, input.wal_dir, input.opening)?);
+        if let Some(members) = members {
+            evidence.read_members(members);
         }
         Ok(evidence)
     }
@@ -387,5 +409,21 @@ impl DataEvidence {
             bytes(facts.high_water_mark),
             bytes(facts.high_water_mark.saturating_sub(facts.pages_in_use)),
         )
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::path::Path;
+
+    use super::*;
+
+    #[test]
+    fn sound_wal_is_read_once() {
+        let path = Path::new(concat!(env!("CARGO_MANIFEST_DIR"), "/tests/fixtures/data-3.6"));
+        let input = RecoveryInput { path, wal_dir: None, opening: &Default::default() };
+        cov_mark::check_count!(wal_read_to_end, 1);
+        let evidence = DataEvidence::gather(input, Depth::Full).unwrap();
+        assert_eq!((evidence.wal.last_index, evidence.members.len()), (718, 1));
     }
 }

@@ -15,6 +15,7 @@ pub(super) mod diagnosis;
 mod divergence;
 pub(super) mod evidence;
 mod live_keys;
+mod logged_writes;
 pub(super) mod misplaced;
 pub(super) mod process;
 mod ranking;

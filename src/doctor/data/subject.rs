@@ -81,7 +81,7 @@ impl<'a> ExaminedInput<'a> {
         let measure = |database: Database<'_>| {
             top(&StoredRevisions::open(&database).ok()?, &query, NO_PROGRESS).ok()
         };
-        self.input.open(|image, _| Ok(Database::of(image).ok().and_then(measure))).ok()?
+        self.input.open_database(|image, _| Ok(Database::of(image).ok().and_then(measure))).ok()?
     }
 
     fn cluster(&self) -> ClusterFacts {

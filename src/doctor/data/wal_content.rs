@@ -1,16 +1,12 @@
-//! Reads what a diagnosis needs from the WAL, in one pass.
+//! Reads what a diagnosis needs from the WAL.
 
+use super::logged_writes::LoggedWrites;
 use crate::format::schema::{self, Version};
 use crate::format::snap::Attributes;
 use crate::format::wal::{ConfChange, ConfChangeType, Entry, EntryKind, EntryPayload, Metadata};
 use crate::inspect::MemberFacts;
-use crate::inspect::logs::each_put;
-use crate::keys::kubernetes::ObjectKey;
-use crate::pb::etcdserverpb::alarm_request::AlarmAction;
-use crate::pb::etcdserverpb::request_op::Request;
-use crate::pb::etcdserverpb::{AlarmRequest, InternalRaftRequest, PutRequest, RequestOp};
-use crate::recovery::v2_keys::V2Keys;
-use crate::recovery::{Buckets, Error, WalIndex};
+use crate::pb::etcdserverpb::AlarmRequest;
+use crate::recovery::{Buckets, Error, WalIndex, v2_keys};
 
 /// What the usable WAL entries hold.
 #[derive(Default)]
@@ -49,8 +45,6 @@ pub(crate) struct WalContent {
     pub(crate) certain_writes: i64,
     /// The index of the last put, delete or transaction, or 0.
     pub(crate) last_write: u64,
-    /// An earlier entry can have made etcd reject the later puts.
-    has_restriction: bool,
     pub(crate) cluster_version: Option<Version>,
     /// The entries that set the cluster version.
     pub(crate) version_changes: Vec<VersionChange>,
@@ -72,8 +66,10 @@ pub(crate) struct VersionChange {
 }
 
 impl WalContent {
-    pub(crate) fn read(
+    /// `seen` has the entries that the checks have read.
+    pub(super) fn read(
         log: &WalIndex,
+        seen: LoggedWrites,
         buckets: &Buckets,
         applied: Option<u64>,
     ) -> Result<Self, Error> {
@@ -100,18 +96,16 @@ impl WalContent {
         let late = log.summary.changes.iter().filter(|change| change.index > settled);
         content.late_changes = late.map(|change| change.node).collect();
         content.highest_committed = content.committed.max(log.summary.newest_snap_file);
-        let mut v2_keys = V2Keys::stored(log);
-        log.each_entry(0..=last, |entry| {
-            if entry.index <= content.committed {
-                content.committed_term = content.committed_term.max(entry.term);
-            }
-            match entry.kind {
-                EntryKind::ConfChange => content.read_change(entry),
-                _ => content.read_request(entry, applied.unwrap_or(0), &mut v2_keys),
-            }
-            Ok(())
+        content.committed_term = content.committed_term.max(log.term_at(content.committed)?);
+        log.each_other_entry(|entry| match entry.kind {
+            EntryKind::ConfChange => content.read_change(entry),
+            _ => content.read_request(entry, applied.unwrap_or(0)),
         })?;
-        content.v2_keys = v2_keys.count();
+        content.v2_keys = v2_keys::count(log)?;
+        let writes = if seen.cover(log) { seen } else { LoggedWrites::read(log)? };
+        content.last_write = writes.last;
+        content.certain_writes = writes.count_certain(content.logged_commit);
+        content.has_kubernetes_keys = writes.has_kubernetes_keys;
         Ok(content)
     }
 
@@ -145,29 +139,10 @@ impl WalContent {
         self.version_changes.extend(self.cluster_version.as_ref().map(change));
     }
 
-    fn read_write(&mut self, index: u64, is_certain: bool) {
-        self.last_write = index;
-        if is_certain && !self.has_restriction && index <= self.logged_commit {
-            self.certain_writes += 1;
-        }
-    }
-
-    fn read_put(&mut self, key: &[u8], value: &[u8]) {
-        if !self.has_kubernetes_keys {
-            self.has_kubernetes_keys = ObjectKey::of_stored(key, value).is_some();
-        }
-    }
-
-    fn read_request(&mut self, entry: &Entry<'_>, applied: u64, v2_keys: &mut V2Keys) {
-        if let Some(put) = entry.plain_put() {
-            self.read_write(entry.index, put.lease == 0 && put.expected.is_none());
-            self.read_put(put.key, put.value);
-            return;
-        }
+    fn read_request(&mut self, entry: &Entry<'_>, applied: u64) {
         match EntryPayload::decode(entry) {
             Ok(EntryPayload::V2(request)) => {
                 self.last_v2 = entry.index;
-                v2_keys.apply(entry.index, &request);
                 match (request.method(), request.path(), Attributes::member_at(request.path())) {
                     ("PUT", "/0/version", _) => self.read_version(entry, request.val(), true),
                     ("PUT", _, Some(id)) => {
@@ -178,18 +153,6 @@ impl WalContent {
                 }
             }
             Ok(EntryPayload::V3(request)) => {
-                // Count only an activation, because a health check also logs an alarm request,
-                // which only lists the alarms.
-                let raises_alarm =
-                    request.alarm.is_some_and(|it| it.action == AlarmAction::Activate as i32);
-                self.has_restriction |= request.auth_enable.is_some() || raises_alarm;
-                if request.put.is_some() || request.delete_range.is_some() || request.txn.is_some()
-                {
-                    self.read_write(entry.index, is_certain_write(&request));
-                }
-                let mut visit = |put: &PutRequest| self.read_put(&put.key, &put.value);
-                request.put.iter().for_each(&mut visit);
-                request.txn.iter().for_each(|txn| each_put(txn, &mut visit));
                 if let Some(set) = &request.cluster_version_set {
                     self.read_version(entry, &set.ver, false);
                 }
@@ -205,17 +168,4 @@ impl WalContent {
             _ => {}
         }
     }
-}
-
-/// Returns whether a request writes whatever the state is, given the permission and the space.
-fn is_certain_write(request: &InternalRaftRequest) -> bool {
-    let is_plain = |put: &PutRequest| put.lease == 0 && !put.ignore_value && !put.ignore_lease;
-    let is_plain_put =
-        |op: &RequestOp| matches!(&op.request, Some(Request::RequestPut(put)) if is_plain(put));
-    request.put.as_ref().is_some_and(is_plain)
-        || request.txn.as_ref().is_some_and(|txn| {
-            txn.compare.is_empty()
-                && !txn.success.is_empty()
-                && txn.success.iter().all(is_plain_put)
-        })
 }

@@ -272,6 +272,14 @@ impl<'a> Cursor<'a> {
         Self { at, chain: Chain::Ignored, ..Self::new(wal) }
     }
 
+    /// Moves an unchecked cursor to the frame at `at`. The window stays, so a short move is cheap.
+    pub(super) fn seek(&mut self, at: Position) {
+        if at.segment != self.at.segment {
+            self.window.release();
+        }
+        self.at = at;
+    }
+
     /// Returns the position at which the next frame should start.
     pub fn position(&self) -> Position {
         self.at
@@ -304,7 +312,11 @@ impl<'a> Cursor<'a> {
             return Some((Some(frame), Ok(self.emit(frame, record, false))));
         }
         let (segment, frame) = loop {
-            let segment = self.segment()?;
+            let Some(segment) = self.segment() else {
+                #[cfg(test)]
+                cov_mark::hit!(wal_read_to_end);
+                return None;
+            };
             match self.frame(segment) {
                 Ok(Some(frame)) => break (segment, frame),
                 Ok(None) => self.next_segment(),

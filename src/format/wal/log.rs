@@ -19,7 +19,7 @@ use crate::base::disk;
 use crate::pb::raftpb::HardState;
 use crate::pb::wire::Bad;
 
-use super::cursor::{Break, BreakKind, Cursor, Position};
+use super::cursor::{Break, BreakKind, Cursor, Located, Position};
 use super::frame::RecordKind;
 use super::leader_snapshot::LeaderSnapshot;
 use super::payload::{self, Entry, Metadata, SnapshotRecord};
@@ -180,14 +180,14 @@ impl ReadAllError {
 
 /// Reads the whole log, like a server that starts from the snapshot `start`.
 pub fn read_all(wal: &Wal, start: Start) -> Result<Summary, ReadAllError> {
-    read(wal, start, ReadMode::LikeServer)
+    SummaryReader::new(start, ReadMode::LikeServer).read(wal, |_| {})
 }
 
 /// Reads the log after `index`, and ignores the term of the snapshot record at that index.
 ///
 /// Unlike [`read_all`], this continues past a gap that a snapshot from a leader explains.
 pub fn read_across(wal: &Wal, index: u64) -> Result<Summary, ReadAllError> {
-    read(wal, Start { index, term: 0 }, ReadMode::AcrossLeaderSnapshots)
+    SummaryReader::across(index).read(wal, |_| {})
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -198,35 +198,65 @@ enum ReadMode {
     AcrossLeaderSnapshots,
 }
 
-fn read(wal: &Wal, start: Start, mode: ReadMode) -> Result<Summary, ReadAllError> {
-    // This stays empty in the mode `LikeServer`, so it then explains no gap.
-    let mut leader_snapshot = LeaderSnapshot::default();
-    // A gap after a snapshot record, and the snapshot's index. The gap is an error unless a later
-    // hard state commits that index.
-    let mut unconfirmed: Option<(ReadAllError, u64)> = None;
-    let mut summary =
-        Summary { live: Live { start: start.index, ..Live::default() }, ..Summary::default() };
-    let mut cursor = Cursor::new(wal);
-    loop {
-        let position = cursor.position();
-        let located = match cursor.next() {
-            None => {
-                summary.end = position;
-                break;
+/// Builds a [`Summary`] from the records of a log.
+pub(super) struct SummaryReader {
+    start: Start,
+    mode: ReadMode,
+    summary: Summary,
+    /// This stays empty in the mode `LikeServer`, so it then explains no gap.
+    leader_snapshot: LeaderSnapshot,
+    /// A gap after a snapshot record, and the snapshot's index. The gap is an error unless a later
+    /// hard state commits that index.
+    unconfirmed: Option<(ReadAllError, u64)>,
+}
+
+impl SummaryReader {
+    fn new(start: Start, mode: ReadMode) -> Self {
+        let live = Live { start: start.index, ..Live::default() };
+        Self {
+            start,
+            mode,
+            summary: Summary { live, ..Summary::default() },
+            leader_snapshot: LeaderSnapshot::default(),
+            unconfirmed: None,
+        }
+    }
+
+    /// Reads like [`read_across`].
+    pub(super) fn across(index: u64) -> Self {
+        Self::new(Start { index, term: 0 }, ReadMode::AcrossLeaderSnapshots)
+    }
+
+    /// Reads the whole log, and also passes each record to `visit`.
+    pub(super) fn read(
+        mut self,
+        wal: &Wal,
+        mut visit: impl FnMut(&Located<'_>),
+    ) -> Result<Summary, ReadAllError> {
+        let mut cursor = Cursor::new(wal);
+        while let Some(event) = cursor.next() {
+            match event {
+                Ok(located) => {
+                    self.record(&located)?;
+                    visit(&located);
+                }
+                Err(stop) if stop.ends_quietly() => {
+                    self.summary.move_end(stop.at, 0);
+                    self.summary.torn = Some(stop);
+                    break;
+                }
+                Err(stop) => return Err(ReadAllError::Break(stop)),
             }
-            Some(Err(stop)) if stop.ends_quietly() => {
-                summary.note_jump(position, stop.at);
-                summary.end = stop.at;
-                summary.torn = Some(stop);
-                break;
-            }
-            Some(Err(stop)) => return Err(ReadAllError::Break(stop)),
-            Some(Ok(located)) => located,
-        };
-        let at = located.at;
-        let record = located.record;
+        }
+        self.finish()
+    }
+
+    #[inline]
+    pub(super) fn record(&mut self, located: &Located<'_>) -> Result<(), ReadAllError> {
+        let Self { start, mode, ref mut summary, ref mut leader_snapshot, .. } = *self;
+        let Located { at, record, length, .. } = *located;
         summary.crc = record.crc;
-        summary.note_jump(position, at);
+        summary.move_end(at, length);
         summary.mark(at);
         let payload = |bad| ReadAllError::Payload { at, kind: record.kind, bad };
         match record.kind {
@@ -248,7 +278,7 @@ fn read(wal: &Wal, start: Start, mode: ReadMode) -> Result<Summary, ReadAllError
                 if let Some(from) = leader_snapshot.take_if_committed(last, commit) {
                     summary.continue_from(at, from.index);
                 }
-                unconfirmed = unconfirmed.filter(|(_, index)| *index > commit);
+                self.unconfirmed.take_if(|(_, index)| *index <= commit);
                 summary.hard_state = state;
             }
             RecordKind::Snapshot => {
@@ -273,16 +303,20 @@ fn read(wal: &Wal, start: Start, mode: ReadMode) -> Result<Summary, ReadAllError
                     // A snapshot from the leader explains the gap. Continue from that snapshot, and
                     // add the entry again.
                     summary.continue_from(at, from.index);
-                    unconfirmed.get_or_insert((gap, from.index));
+                    self.unconfirmed.get_or_insert((gap, from.index));
                     summary.add_entry(at, &entry, start)?;
                 }
             }
             RecordKind::Unknown(kind) => return Err(ReadAllError::UnknownType { at, kind }),
         }
+        Ok(())
     }
-    match unconfirmed {
-        Some((gap, _)) => Err(gap),
-        None => Ok(summary),
+
+    pub(super) fn finish(self) -> Result<Summary, ReadAllError> {
+        match self.unconfirmed {
+            Some((gap, _)) => Err(gap),
+            None => Ok(self.summary),
+        }
     }
 }
 
@@ -294,7 +328,7 @@ impl Summary {
     }
 
     /// Returns the index of the last live entry, or the base if no entry follows it.
-    fn last(&self) -> u64 {
+    pub(super) fn last(&self) -> u64 {
         self.base() + (self.entries - self.entries_before_base)
     }
 
@@ -389,10 +423,12 @@ impl Summary {
         Ok(None)
     }
 
-    fn note_jump(&mut self, from: Position, to: Position) {
-        if from.segment != to.segment {
-            self.jumps.push((from, to));
+    /// Moves the end past the `length` bytes at `at`.
+    fn move_end(&mut self, at: Position, length: u64) {
+        if self.end.segment != at.segment {
+            self.jumps.push((self.end, at));
         }
+        self.end = Position { offset: at.offset + length, ..at };
     }
 
     fn mark(&mut self, at: Position) {
@@ -441,6 +477,24 @@ impl Summary {
         self.last_index = Some(index);
         Ok(())
     }
+}
+
+/// Visits the entries at `positions`, whose checksums an earlier pass has verified.
+pub(crate) fn reread_entries<E>(
+    wal: &Wal,
+    positions: impl IntoIterator<Item = Position>,
+    mut visit: impl FnMut(&Entry<'_>) -> Result<(), E>,
+) -> Result<UnreadableRecord, E> {
+    let mut cursor = Cursor::unchecked(wal, Position::default());
+    for at in positions {
+        cursor.seek(at);
+        let Some(Ok(located)) = cursor.next() else { return Ok(Some(at)) };
+        match Entry::decode(located.record.data()) {
+            Ok(entry) if located.at == at => visit(&entry)?,
+            _ => return Ok(Some(at)),
+        }
+    }
+    Ok(None)
 }
 
 /// Why a record that [`read_all`] accepted cannot be read a second time.

@@ -52,6 +52,7 @@ mod log;
 mod payload;
 mod plain_put;
 mod request;
+mod scanned;
 mod segment;
 mod tail;
 
@@ -72,12 +73,13 @@ pub use log::{
     Live, ReadAllError, Start, Summary, describe, first_metadata, read_across, read_all,
     valid_snapshots,
 };
-pub(crate) use log::{REREAD_FAILED, reread_error};
+pub(crate) use log::{REREAD_FAILED, reread_entries, reread_error};
 pub use open::{OpenError, open_all_read_only, open_read_only_from, open_read_only_if_exists};
 pub use payload::{
     ConfChange, ConfChangeType, Entry, EntryKind, Metadata, SnapshotRecord, hard_state,
 };
 pub(crate) use request::{EntryPayload, PayloadError};
+pub(crate) use scanned::{ScannedWal, WalScanner};
 pub use segment::{
     Access, Error, Listing, Segment, SegmentName, Wal, has_segment_header, is_named_segment,
 };

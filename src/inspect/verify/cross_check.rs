@@ -85,7 +85,7 @@ impl RaftFiles {
 
     /// Compares all files with each other.
     pub(super) fn compare(
-        self,
+        &self,
         directory: &DataDir,
         database: Option<&DatabaseFacts>,
         live: bool,
@@ -95,6 +95,14 @@ impl RaftFiles {
         let database_file = directory.database();
         DirectoryCheck { findings, database, database_file, segments }
             .compare_files(directory, self, live)
+    }
+
+    /// Returns the WAL, unless it has a finding or a server can still change it.
+    pub(super) fn into_intact_wal(self) -> Option<Wal> {
+        if self.is_written || !self.report.findings.is_empty() {
+            return None;
+        }
+        Some(self.wal)
     }
 }
 
@@ -148,11 +156,11 @@ impl DirectoryCheck<'_> {
     fn compare_files(
         &mut self,
         directory: &DataDir,
-        raft: RaftFiles,
+        raft: &RaftFiles,
         live: bool,
     ) -> (LogFacts, StartFiles) {
-        let RaftFiles { ref snaps, ref wal, is_written, report, facts, .. } = raft;
-        let start = snaps.start(&report, facts.commit);
+        let RaftFiles { ref snaps, ref wal, is_written, ref report, ref facts, .. } = *raft;
+        let start = snaps.start(report, facts.commit);
         let store = start.and_then(|snap| snap.store().ok());
         let files = StartFiles {
             member_id: report.metadata.map(|metadata| metadata.node_id),
@@ -163,26 +171,26 @@ impl DirectoryCheck<'_> {
             segments: wal.segments().iter().map(|segment| segment.name).collect(),
         };
         if report.findings.iter().any(is_io_error) {
-            return (facts, files);
+            return (facts.clone(), files);
         }
-        self.snapshots(directory, &report, snaps, facts.commit, live);
-        self.received(snaps, &facts, live);
-        self.wal_end(wal, &report, snaps, is_written);
+        self.snapshots(directory, report, snaps, facts.commit, live);
+        self.received(snaps, facts, live);
+        self.wal_end(wal, report, snaps, is_written);
         // Do not compare the indexes of a running server. It has advanced since the database was
         // read.
         if !live {
-            self.indexes(directory, &report, &facts);
+            self.indexes(directory, report, facts);
         }
         if !live && !snaps.unread {
-            self.recovery(directory, &report, &facts, snaps);
+            self.recovery(directory, report, facts, snaps);
         }
-        if self.membership(directory.wal(), &report) && !live && facts.exact && !snaps.unread {
-            self.voters(directory, &report, &facts, snaps);
+        if self.membership(directory.wal(), report) && !live && facts.exact && !snaps.unread {
+            self.voters(directory, report, facts, snaps);
         }
         if live && !has_writer(wal) {
             self.excuse_unused_wal(directory.wal());
         }
-        (facts, files)
+        (facts.clone(), files)
     }
 
     fn snap_directory(&mut self, folder: &Path, live: bool) -> Snaps {
@@ -701,7 +709,7 @@ mod tests {
                 facts,
                 matches_database: false,
             };
-            let (facts, _) = walk.compare_files(&directory, raft, false);
+            let (facts, _) = walk.compare_files(&directory, &raft, false);
             let findings = findings.0;
             let messages: Vec<_> = findings.iter().map(ToString::to_string).collect();
             assert_eq!(messages.len(), 1, "{end}: {messages:#?}");

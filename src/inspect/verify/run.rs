@@ -58,11 +58,13 @@ pub(crate) struct Examination {
     pub(crate) start_files: Option<StartFiles>,
     /// The database is proven to agree with the WAL, so a replay would find no difference.
     pub(crate) matches_wal: bool,
+    /// The WAL of a stopped member, if it has no finding of its own.
+    pub(crate) intact_wal: Option<Wal>,
 }
 
 /// Replaces [`wal::check`], and also returns whether the database agrees with the WAL.
 pub(crate) type MatchWal<'a> =
-    &'a dyn Fn(&dyn Image, Option<&KeyScan>, &Wal) -> (wal::Report, bool);
+    &'a mut dyn FnMut(&dyn Image, Option<&KeyScan>, &Wal) -> (wal::Report, bool);
 
 /// Takes the database after it is verified, so that a further check sees the same commit. The last
 /// argument is the index of the WAL's last entry.
@@ -97,6 +99,7 @@ pub(crate) fn examine(
     let mut findings = Findings::default();
     let mut start_files = None;
     let mut matches_wal = false;
+    let mut intact_wal = None;
     match (kind, found) {
         (Kind::Segment, _) => report.log = single_file::segment(path, &mut findings)?,
         (Kind::Snap, _) => single_file::snap(path, &mut findings)?,
@@ -113,8 +116,10 @@ pub(crate) fn examine(
             matches_wal = raft.as_ref().is_some_and(|raft| raft.matches_database);
             let facts = report.database.as_ref();
             (report.log, start_files) = raft
+                .as_ref()
                 .map(|raft| raft.compare(&directory, facts, report.live, &mut findings))
                 .unzip();
+            intact_wal = raft.and_then(RaftFiles::into_intact_wal);
         }
         _ => {
             with_steady_image(path, opening, |image, live| {
@@ -134,7 +139,7 @@ pub(crate) fn examine(
     // A database that a leader has sent can be newer than the one that was matched.
     matches_wal &= report.verdict() <= Severity::Torn
         && start_files.as_ref().is_some_and(|files| files.received.is_empty());
-    Ok(Examination { report, start_files, matches_wal })
+    Ok(Examination { report, start_files, matches_wal, intact_wal })
 }
 
 /// Checks the pages of the database, and then its rows and the other files on two threads.
@@ -143,16 +148,17 @@ fn read_directory(
     opening: &Opening,
     report: &mut Report,
     findings: &mut Findings,
-    match_wal: Option<MatchWal<'_>>,
+    mut match_wal: Option<MatchWal<'_>>,
     on_database: OnDatabase<'_>,
 ) -> Result<Option<RaftFiles>, VerifyError> {
-    let read_raft = |image: Option<&dyn Image>, keys: Option<&KeyScan>, live| {
+    let mut read_raft = |image: Option<&dyn Image>, keys: Option<&KeyScan>, live| {
         let mut found = Findings::default();
-        let files =
-            RaftFiles::read(directory, live, &mut found, |wal| match match_wal.zip(image) {
+        let files = RaftFiles::read(directory, live, &mut found, |wal| {
+            match match_wal.as_mut().zip(image) {
                 Some((match_wal, image)) => match_wal(image, keys, wal),
                 None => (wal::check(wal), false),
-            });
+            }
+        });
         (files, found)
     };
     let file = directory.database();

@@ -46,4 +46,4 @@
 mod run;
 
 pub use run::verify;
-pub(crate) use run::{Depth, assess, compare_with_wal};
+pub(crate) use run::{Depth, assess, assess_and_scan, compare_with_wal};

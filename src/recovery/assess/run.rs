@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 use std::path::Path;
 
 use crate::base::disk::Image;
+use crate::format::wal::{self, Located, ScannedWal, Wal, WalScanner};
 use crate::inspect::Opening;
 use crate::inspect::verify::{
     As, DatabaseFacts, Examination, Finding, FindingCause, Kind, MatchWal, Place, Report, Severity,
@@ -55,12 +56,43 @@ pub(crate) fn assess(
     taken_for: Option<As>,
     depth: Depth,
 ) -> Result<Examination, VerifyError> {
-    let match_wal: Option<MatchWal<'_>> = match depth {
-        Depth::WithoutReplay => None,
-        Depth::MatchOnly { limit } => {
-            Some(&move |image, scan, wal| check_and_match(image, scan, wal, limit))
+    run_checks(input, taken_for, depth, &mut |_, _| {})
+}
+
+/// Like [`assess`], for a caller that goes on to read the WAL. `visit` gets each record that has
+/// a valid checksum.
+///
+/// Returns a scan only for an undamaged WAL of a stopped member. Any other must be read again.
+pub(crate) fn assess_and_scan(
+    input: RecoveryInput<'_>,
+    taken_for: Option<As>,
+    depth: Depth,
+    mut visit: impl FnMut(&Located<'_>),
+) -> Result<(Examination, Option<ScannedWal>), VerifyError> {
+    let mut scanner = None;
+    let mut found = run_checks(input, taken_for, depth, &mut |wal, located| {
+        if located.checked {
+            scanner.get_or_insert_with(|| WalScanner::new(wal)).record(located);
+            visit(located);
         }
-        Depth::Full => Some(&|image, scan, wal| check_and_match(image, scan, wal, None)),
+    })?;
+    let scanned = scanner.zip(found.intact_wal.take()).map(|(scanner, wal)| scanner.finish(wal));
+    Ok((found, scanned))
+}
+
+fn run_checks(
+    input: RecoveryInput<'_>,
+    taken_for: Option<As>,
+    depth: Depth,
+    on_record: &mut dyn FnMut(&Wal, &Located<'_>),
+) -> Result<Examination, VerifyError> {
+    let match_wal: MatchWal<'_> = &mut |image, scan, wal| {
+        let visit = |located: &Located<'_>| on_record(wal, located);
+        match depth {
+            Depth::WithoutReplay => (wal::check_and_visit(wal, visit), false),
+            Depth::MatchOnly { limit } => check_and_match(image, scan, wal, limit, visit),
+            Depth::Full => check_and_match(image, scan, wal, None, visit),
+        }
     };
     let mut faults = Vec::new();
     let mut result = examine(
@@ -68,7 +100,7 @@ pub(crate) fn assess(
         taken_for,
         input.wal_dir,
         input.opening,
-        match_wal,
+        Some(match_wal),
         &mut |image, facts, wal_end| {
             faults = check_last_commit(image, facts, wal_end);
         },

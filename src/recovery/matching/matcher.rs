@@ -17,6 +17,7 @@ use crate::recovery::rows::Table;
 use crate::store::RequestOperation;
 
 /// Checks a WAL. Also returns whether the database in `image` is proven to agree with it.
+/// `visit` also gets each record.
 ///
 /// With a `limit`, the match needs a scan, and at most that many rows and applied entries.
 pub(in crate::recovery) fn check_and_match(
@@ -24,12 +25,14 @@ pub(in crate::recovery) fn check_and_match(
     scan: Option<&KeyScan>,
     wal: &Wal,
     limit: Option<u64>,
+    mut visit: impl FnMut(&Located<'_>),
 ) -> (wal::Report, bool) {
     let mut matcher = Matcher::new(image, scan, wal, limit).ok();
     let report = wal::check_and_visit(wal, |located| {
         if matcher.as_mut().is_some_and(|matcher| matcher.record(located).is_err()) {
             matcher = None;
         }
+        visit(located);
     });
     (report, matcher.is_some_and(|matcher| matcher.finish().is_ok()))
 }

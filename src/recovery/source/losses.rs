@@ -7,12 +7,12 @@ use super::{InputUsage, replay};
 use crate::base::text::count;
 use crate::format::bolt::check::Problem;
 use crate::format::schema::Bucket;
-use crate::format::wal::Fault;
+use crate::format::wal::{Fault, ScannedWal};
 use crate::inspect::verify::{
-    As, DatabaseFacts, Examination, Finding, FindingCause, Severity, VerifyError,
+    As, DatabaseFacts, Examination, Finding, FindingCause, Report, Severity, VerifyError,
 };
 use crate::recovery::RecoveryInput;
-use crate::recovery::assess::{Depth, assess, compare_with_wal};
+use crate::recovery::assess::{Depth, assess, assess_and_scan, compare_with_wal};
 use crate::store::ReplayError;
 
 /// The number of findings that a refusal or the warnings spell out.
@@ -139,15 +139,20 @@ pub(super) struct Findings {
     pub(super) path: PathBuf,
     pub(super) losses: Vec<Loss>,
     pub(super) warnings: Vec<String>,
-    /// The WAL has entries that the database lacks, or it may have.
     pub(super) is_behind_wal: bool,
     pub(super) database: Option<DatabaseFacts>,
+    pub(super) scanned: Option<ScannedWal>,
 }
 
 impl Findings {
     pub(super) fn of(input: RecoveryInput<'_>, usage: InputUsage) -> Result<Self, VerifyError> {
         let limit = if usage == InputUsage::Read { Some(MAX_COMPARED) } else { None };
-        let mut found = assess(input, Some(As::Database), Depth::MatchOnly { limit })?;
+        let depth = Depth::MatchOnly { limit };
+        let (mut found, scanned) = if usage == InputUsage::Defragment {
+            (assess(input, Some(As::Database), depth)?, None)
+        } else {
+            assess_and_scan(input, Some(As::Database), depth, |_| {})?
+        };
         let lacks_writes =
             needs_comparison(&found, usage) && compare_with_wal(input, &mut found.report);
         let (harmful, harmless): (Vec<_>, Vec<_>) = found
@@ -160,23 +165,28 @@ impl Findings {
                 FindingCause::DiffersFromWal if usage == InputUsage::Defragment => lacks_writes,
                 _ => is_loss(&found, finding, usage),
             });
-        let applied = found.report.database.as_ref().and_then(|facts| facts.consistent_index);
-        let is_behind_wal = match &found.report.log {
-            Some(log) if log.exact => {
-                let last_index = log.last_index.unwrap_or(0).max(log.snapshot_index);
-                last_index > applied.unwrap_or(0)
-            }
-            // The WAL's last index is unknown, so assume that any WAL is ahead of the database.
-            _ => !found.report.has(&FindingCause::WalMissing),
-        };
         let losses = harmful.into_iter().map(Loss::of_finding);
         Ok(Self {
             path: input.path.to_owned(),
             losses: losses.collect(),
             warnings: warnings(harmless, usage),
-            is_behind_wal,
+            is_behind_wal: is_behind_wal(&found.report),
             database: found.report.database.clone(),
+            scanned,
         })
+    }
+}
+
+/// Returns whether the WAL has entries that the database lacks, or may have.
+pub(super) fn is_behind_wal(report: &Report) -> bool {
+    let applied = report.database.as_ref().and_then(|facts| facts.consistent_index);
+    match &report.log {
+        Some(log) if log.exact => {
+            let last_index = log.last_index.unwrap_or(0).max(log.snapshot_index);
+            last_index > applied.unwrap_or(0)
+        }
+        // The WAL's last index is unknown, so assume that any WAL is ahead of the database.
+        _ => !report.has(&FindingCause::WalMissing),
     }
 }
 

@@ -1,6 +1,6 @@
 //! Opens the input of a command that reads or rewrites keys, completely or not at all.
 //!
-//! [`open`] takes these steps, and only it constructs a [`CheckedInput`]:
+//! [`open`] takes these steps, and only this module constructs a [`CheckedInput`]:
 //!
 //! 1. It takes the database's shared lock. A running member is read without any check, because a
 //!    check would copy its whole database.
@@ -23,6 +23,6 @@ mod replay;
 pub(crate) use losses::{LossKind, RefusedInput};
 pub(crate) use open::{
     AcceptedLosses, CheckedInput, CheckedInputError, Checks, InputUsage, check, decide_uncommitted,
-    describe_lone_file, open,
+    describe_lone_file, open, open_assessed,
 };
 pub(crate) use replay::{describe_end, replay};

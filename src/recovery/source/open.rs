@@ -2,13 +2,13 @@
 
 use std::path::{Path, PathBuf};
 
-use super::losses::{Findings, Loss, LossKind, RefusedInput};
+use super::losses::{Findings, Loss, LossKind, RefusedInput, is_behind_wal};
 use super::replay::{describe_end, replay};
 use crate::base::disk::{self, Lockable};
 use crate::format::data_dir::{DataDir, Kind};
-use crate::format::wal;
+use crate::format::wal::{self, ScannedWal};
 use crate::inspect::restored::member_around;
-use crate::inspect::verify::{DatabaseFacts, VerifyError};
+use crate::inspect::verify::{self, DatabaseFacts, Report, VerifyError};
 use crate::inspect::{self, Database, OpenError, Opening};
 use crate::recovery::{RecoveryInput, v2_keys};
 use crate::store::{ReplayEnd, ReplayedStore};
@@ -185,13 +185,33 @@ impl CheckedInput {
         Ok(())
     }
 
+    fn replay_if_needed(
+        &mut self,
+        input: RecoveryInput<'_>,
+        scanned: Option<&ScannedWal>,
+        checks: Checks<'_>,
+    ) -> Result<(), CheckedInputError> {
+        // A replay builds the index of all keys, which a reader of an up-to-date file does not need.
+        let needs_replay = checks.replay.unwrap_or(self.is_behind_wal || checks.is_rescue());
+        // Skip the replay if bucket `key` is missing. A replay would create it, and so turn the input
+        // into an empty store.
+        if let Some(member) = self.member.clone()
+            && needs_replay
+            && !inspect::lacks_key_bucket(&self.file)
+        {
+            self.replay_wal(RecoveryInput { path: &member, ..input }, scanned, checks)?;
+        }
+        Ok(())
+    }
+
     fn replay_wal(
         &mut self,
         input: RecoveryInput<'_>,
+        scanned: Option<&ScannedWal>,
         checks: Checks<'_>,
     ) -> Result<(), CheckedInputError> {
         let end = replay_end(checks.include_uncommitted, self.is_running());
-        let mut replayed = match replay(input, end) {
+        let mut replayed = match replay(input, scanned, end) {
             Ok(replayed) => replayed,
             Err(error) if checks.is_rescue() && !self.path.is_dir() => {
                 self.warnings.push(describe_lone_file(&self.path, &error));
@@ -258,7 +278,7 @@ pub(crate) fn decide_uncommitted(
     is_running: bool,
 ) -> Result<Option<bool>, CheckedInputError> {
     let end = replay_end(None, is_running);
-    let Ok(replayed) = replay(input, end) else { return Ok(None) };
+    let Ok(replayed) = replay(input, None, end) else { return Ok(None) };
     expect_no_range_delete(input.path, &replayed, end)?;
     Ok(replayed.uncommitted_writes.map(|_| has_uncommitted(&replayed)))
 }
@@ -268,17 +288,28 @@ pub(crate) fn open(
     input: RecoveryInput<'_>,
     checks: Checks<'_>,
 ) -> Result<CheckedInput, CheckedInputError> {
-    let mut source = check(input, checks)?;
-    // A replay builds the index of all keys, which a reader of an up-to-date file does not need.
-    let needs_replay = checks.replay.unwrap_or(source.is_behind_wal || checks.is_rescue());
-    // Skip the replay if bucket `key` is missing. A replay would create it, and so turn the input
-    // into an empty store.
-    if let Some(member) = source.member.clone()
-        && needs_replay
-        && !inspect::lacks_key_bucket(&source.file)
-    {
-        source.replay_wal(RecoveryInput { path: &member, ..input }, checks)?;
+    let mut source = locate(input, checks)?;
+    let scanned = run_checks(input, &mut source, checks)?;
+    source.replay_if_needed(input, scanned.as_ref(), checks)?;
+    Ok(source)
+}
+
+/// Like [`open`], for a reader that has assessed the input and shows the findings itself. It accepts
+/// every loss.
+pub(crate) fn open_assessed(
+    input: RecoveryInput<'_>,
+    report: &Report,
+    mut scanned: Option<ScannedWal>,
+) -> Result<CheckedInput, CheckedInputError> {
+    let checks = Checks { accept: AcceptedLosses::Everything, ..Checks::new(InputUsage::Read) };
+    let mut source = locate(input, checks)?;
+    if report.kind == verify::Kind::DataDir {
+        source.is_behind_wal = !source.is_running() && is_behind_wal(report);
+    } else if source.member.is_some() {
+        // The report is about a `db` file, and says nothing about the WAL beside it.
+        scanned = run_checks(input, &mut source, checks)?;
     }
+    source.replay_if_needed(input, scanned.as_ref(), checks)?;
     Ok(source)
 }
 
@@ -287,6 +318,13 @@ pub(crate) fn check(
     input: RecoveryInput<'_>,
     checks: Checks<'_>,
 ) -> Result<CheckedInput, CheckedInputError> {
+    let mut source = locate(input, checks)?;
+    run_checks(input, &mut source, checks)?;
+    Ok(source)
+}
+
+/// Finds the database and its WAL, and takes the lock.
+fn locate(input: RecoveryInput<'_>, checks: Checks<'_>) -> Result<CheckedInput, CheckedInputError> {
     let kind = Kind::with_database(input.path).map_err(VerifyError::from)?;
     let file = kind.file();
     let is_directory = matches!(kind, Kind::DataDir(_));
@@ -313,17 +351,27 @@ pub(crate) fn check(
             _ => None,
         };
     }
+    Ok(source)
+}
+
+/// Runs the checks, and returns the WAL that they have read.
+fn run_checks(
+    input: RecoveryInput<'_>,
+    source: &mut CheckedInput,
+    checks: Checks<'_>,
+) -> Result<Option<ScannedWal>, CheckedInputError> {
     if source.is_running() {
-        return Ok(source);
+        return Ok(None);
     }
+    let is_directory = input.path.is_dir();
     if !is_directory {
         // A file that is no database gets the reader's own error.
         inspect::with_database::<_, OpenError>(&source.file, input.opening, |_| Ok(()))?;
     }
-    let mut found = find_losses(input, &mut source, checks)?;
+    let mut found = find_losses(input, source, checks)?;
     found.losses.extend(checks.omitted.map(Loss::omission));
     if checks.usage == InputUsage::Restore && is_directory {
-        match input.open(|_, log| log.as_ref().map_or(Ok(0), v2_keys::count)) {
+        match v2_keys::count_in(input, found.scanned.as_ref()) {
             Ok(0) => {}
             Ok(count) => {
                 found.losses.push(Loss::omission(&v2_keys::describe("the restore", count)))
@@ -335,7 +383,7 @@ pub(crate) fn check(
     source.warnings.extend(found.warnings);
     source.is_behind_wal = found.is_behind_wal;
     source.facts = found.database;
-    Ok(source)
+    Ok(found.scanned)
 }
 
 /// Takes the shared lock. Returns `None` for a running member that may be read.

@@ -2,6 +2,7 @@
 
 use crate::base::disk;
 use crate::format::data_dir::DataDir;
+use crate::format::wal::ScannedWal;
 use crate::inspect::{self, OpenError};
 use crate::recovery::RecoveryInput;
 use crate::store::{self, ReplayEnd, ReplayError, ReplayOptions, ReplayedStore};
@@ -18,18 +19,24 @@ pub(crate) enum Error {
 }
 
 /// Replays a data directory without checking it. A running member's database is copied first.
-pub(crate) fn replay(input: RecoveryInput<'_>, end: ReplayEnd) -> Result<ReplayedStore, Error> {
+///
+/// `scanned` is the WAL of a stopped member, if the caller has read it.
+pub(crate) fn replay(
+    input: RecoveryInput<'_>,
+    scanned: Option<&ScannedWal>,
+    end: ReplayEnd,
+) -> Result<ReplayedStore, Error> {
     let RecoveryInput { path, wal_dir, opening } = input;
     let directory = DataDir::open(path).map_err(ReplayError::from)?.with_wal_in(wal_dir);
     let options = ReplayOptions { no_mmap: opening.no_mmap, wait: opening.timeout };
-    let file = match store::replay_onto(&directory, None, options, end) {
+    let file = match store::replay_onto(&directory, None, scanned, options, end) {
         Err(ReplayError::Disk(disk::Error::Locked { file })) if options.wait.is_none() => file,
         replayed => return Ok(replayed?),
     };
     let mut attempt = 1;
     loop {
         let copy = inspect::consistent_copy(&file, opening)?;
-        match store::replay_onto(&directory, Some(copy.into()), options, end) {
+        match store::replay_onto(&directory, Some(copy.into()), None, options, end) {
             // Try again, because the server may have been writing a record, or adding or purging a
             // segment.
             Err(_) if attempt < LIVE_ATTEMPTS => attempt += 1,

@@ -5,4 +5,5 @@
 mod case;
 mod invariants;
 mod model;
+mod passes;
 mod workload;

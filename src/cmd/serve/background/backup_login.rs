@@ -92,7 +92,7 @@ impl RootLogin {
     fn read(data_dir: &Path, temporary: &Path) -> Option<Self> {
         let opening = &Opening { temporary: temporary.to_owned(), ..Opening::default() };
         let input = recovery::RecoveryInput { path: data_dir, wal_dir: None, opening };
-        let replayed = source::replay(input, ReplayEnd::Last).ok()?;
+        let replayed = source::replay(input, None, ReplayEnd::Last).ok()?;
         let (auth, _) = AuthState::load(Database::of(&*replayed.image).ok()?.tx()).ok()?;
         Some(Self::of(&auth))
     }

@@ -19,8 +19,7 @@ use crate::format::input::InputSubject;
 use crate::inspect::analysis::{DatabaseOverview, StoredRevisions, overview};
 use crate::inspect::verify::{Kind, Severity};
 use crate::inspect::{Database, HistoryError, database_path, with_steady_database};
-use crate::recovery::source::{self, AcceptedLosses, Checks, InputUsage};
-use crate::recovery::{Depth, assess};
+use crate::recovery::{Depth, assess_and_scan, source};
 
 #[derive(Debug, clap::Args)]
 pub(in crate::cmd::utl) struct ReportArgs {
@@ -52,17 +51,16 @@ pub(super) fn run(args: &ReportArgs, context: &mut UtlContext) -> Result<Exit, E
 
     let progress = Progress::start(context.mode, "verifying and scanning");
     let files = opened.files(&context.reader.opening);
-    let verified = assess(files, None, Depth::Full)?.report;
+    let (found, scanned) = assess_and_scan(files, None, Depth::Full, |_| {})?;
+    let verified = found.report;
     let scan = |database: &Database<'_>| {
         let rows = StoredRevisions::open(database)?;
         Ok::<_, HistoryError>(overview(&rows, delimiter, &|done, total| {
             progress.update(done, total)
         }))
     };
-    // Accept any damage, because the report lists it among its findings.
-    let checks = Checks { accept: AcceptedLosses::Everything, ..Checks::new(InputUsage::Read) };
     let overview = if verified.kind != Kind::Snapshot
-        && let Ok(source) = source::open(files, checks)
+        && let Ok(source) = source::open_assessed(files, &verified, scanned)
     {
         source.with_database(files.opening, scan)
     } else {

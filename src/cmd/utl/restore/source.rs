@@ -220,7 +220,7 @@ fn expect_nothing_in_wal(
     let file = source.path().display();
     let is_committed_only = args.include_uncommitted == Some(false);
     let end = if is_committed_only { ReplayEnd::Committed } else { ReplayEnd::Last };
-    let replayed = replay(member, end).map_err(|error| error.to_string());
+    let replayed = replay(member, None, end).map_err(|error| error.to_string());
     let logged = replayed.and_then(|replayed| match &replayed.corruption {
         Some(corruption) => Err(corruption.clone()),
         None => Ok(replayed.view.revision()),

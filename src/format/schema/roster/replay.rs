@@ -12,7 +12,9 @@ use super::{ChangeRequest, Roster};
 use crate::base::disk;
 use crate::format::schema::{Member, MemberChange};
 use crate::format::snap::Store;
-use crate::format::wal::{ConfChange, ConfChangeType, Entry, EntryKind, Summary, Wal};
+use crate::format::wal::{
+    ConfChange, ConfChangeType, Entry, EntryKind, ScannedWal, Summary, reread_error,
+};
 use crate::pb::raftpb::ConfState;
 
 /// A membership change in the WAL. The server may have rejected it.
@@ -44,15 +46,14 @@ impl LoggedChange {
     /// Returns the changes after entry `index`.
     pub(crate) fn read_after(
         index: u64,
-        wal: &Wal,
+        scanned: &ScannedWal,
         summary: &Summary,
     ) -> Result<Vec<Self>, disk::Error> {
         let mut changes = Vec::new();
-        summary.try_each_entry_above::<disk::Error>(wal, index, |entry| {
-            changes.extend(Self::decode(entry));
-            Ok(())
-        })?;
-        Ok(changes)
+        match scanned.visit_others(summary, index, |entry| changes.extend(Self::decode(entry))) {
+            Some(at) => Err(reread_error(&scanned.wal, at)),
+            None => Ok(changes),
+        }
     }
 }
 
