@@ -441,7 +441,7 @@ impl WalMembership {
         self.begin(others.into_iter().flatten());
         let commit = summary.hard_state.commit();
         self.membership.index = commit;
-        let failed_at = scanned.visit_others(&summary, base.index, |entry| {
+        let failed_at = scanned.visit_cluster_entries(&summary, base.index, |entry| {
             self.entry(entry, entry.index <= commit);
         });
         if let Some(at) = failed_at {

@@ -74,7 +74,7 @@ pub(crate) struct Summary {
     pub(crate) term: u64,
     pub(super) tail: Tail,
     /// Some record is damaged. A torn tail does not count.
-    pub(super) damaged: bool,
+    pub(crate) damaged: bool,
     /// The position just past the last record with a valid checksum.
     end: Option<Position>,
     /// The last segment has no preallocated space left, as if another segment had followed it.
@@ -156,14 +156,12 @@ impl WalIndex {
         Self { scanned, snap, summary }
     }
 
-    /// Returns the WAL for other readers, if it [is intact](Self::is_intact).
+    /// Returns the WAL for other readers, if the member is stopped and every record is valid.
     pub(crate) fn scanned(&self) -> Option<&ScannedWal> {
-        if self.is_intact() { Some(&self.scanned) } else { None }
-    }
-
-    /// Returns whether the member is stopped, and every record of its WAL is valid.
-    pub(crate) fn is_intact(&self) -> bool {
-        self.scanned.summary().is_some() && !self.summary.damaged
+        if self.summary.damaged || self.scanned.summary().is_none() {
+            return None;
+        }
+        Some(&self.scanned)
     }
 
     /// Returns the index ranges of consecutive usable entries, in ascending order.
@@ -286,9 +284,12 @@ impl WalIndex {
         self.reread(self.summary.runs.iter().flat_map(|run| run.within(&range)).copied(), visit)
     }
 
-    /// Visits the usable entries that are not key requests, in order.
-    pub(crate) fn each_other_entry(&self, mut visit: impl FnMut(&Entry<'_>)) -> Result<(), Error> {
-        let entries = self.scanned.other_entries().iter();
+    /// Visits the usable [cluster entries](Entry::is_cluster_entry), in order.
+    pub(crate) fn each_cluster_entry(
+        &self,
+        mut visit: impl FnMut(&Entry<'_>),
+    ) -> Result<(), Error> {
+        let entries = self.scanned.cluster_entries().iter();
         let usable = entries.filter(|(at, index)| self.position(*index) == Some(*at));
         self.reread(usable.map(|(at, _)| *at), |entry| {
             visit(entry);

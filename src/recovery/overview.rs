@@ -287,7 +287,7 @@ impl InputOverview {
         input: RecoveryInput<'_>,
     ) -> Result<(), Error> {
         let SnapListing { directory, mut files, .. } =
-            SnapListing::with_records(directory.snap(), Ok(Vec::new()), input.opening)?;
+            SnapListing::with_records(directory.snap(), Err("not read".into()), input.opening)?;
         // Drop the files that a running member has purged since the listing.
         files.retain(|file| !self.live || directory.join(&file.name).exists());
         self.problems.extend(files.iter_mut().filter_map(|file| {

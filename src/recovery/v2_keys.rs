@@ -6,6 +6,7 @@ use super::log::{WalIndex, read_snap};
 use super::{Error, RecoveryInput};
 use crate::format::snap::Store;
 use crate::format::wal::{Entry, EntryPayload, ScannedWal};
+use crate::pb::etcdserverpb::Request;
 
 /// The directory of the v2 store that holds the keys of clients.
 const KEYS: &str = "/1/";
@@ -13,7 +14,7 @@ const KEYS: &str = "/1/";
 /// The v2 keys that a member can have.
 ///
 /// This does not evaluate conditions or TTLs. A key counts unless a plain delete follows it.
-struct V2Keys {
+pub(crate) struct V2Keys {
     /// The index of the first entry that the stored keys do not include.
     first_index: u64,
     paths: BTreeSet<String>,
@@ -21,7 +22,7 @@ struct V2Keys {
 
 impl V2Keys {
     /// Starts with the keys of the `.snap` file at `index`, if that is readable.
-    fn stored(store: Option<Store>, index: u64) -> Self {
+    pub(crate) fn stored(store: Option<Store>, index: u64) -> Self {
         let Some(store) = store else {
             return Self { first_index: 0, paths: BTreeSet::new() };
         };
@@ -29,12 +30,17 @@ impl V2Keys {
         Self { first_index: index + 1, paths: keys.map(|key| key.path).collect() }
     }
 
-    fn apply(&mut self, entry: &Entry<'_>) {
-        let index = entry.index;
+    fn add_entry(&mut self, entry: &Entry<'_>) {
+        if let Ok(EntryPayload::V2(request)) = EntryPayload::decode(entry) {
+            self.apply(entry.index, &request);
+        }
+    }
+
+    /// Applies the request of entry `index`.
+    pub(crate) fn apply(&mut self, index: u64, request: &Request) {
         if index < self.first_index {
             return;
         }
-        let Ok(EntryPayload::V2(request)) = EntryPayload::decode(entry) else { return };
         let path = request.path();
         match request.method() {
             "PUT" if !request.dir() => drop(self.paths.insert(path.to_owned())),
@@ -52,7 +58,7 @@ impl V2Keys {
         }
     }
 
-    fn count(&self) -> u64 {
+    pub(crate) fn count(&self) -> u64 {
         self.paths.iter().filter(|path| path.starts_with(KEYS)).count() as u64
     }
 }
@@ -60,7 +66,7 @@ impl V2Keys {
 /// Returns how many v2 keys a member has at most.
 pub(crate) fn count(log: &WalIndex) -> Result<u64, Error> {
     let mut keys = V2Keys::stored(log.v2_store(), log.snapshot_index());
-    log.each_other_entry(|entry| keys.apply(entry))?;
+    log.each_cluster_entry(|entry| keys.add_entry(entry))?;
     Ok(keys.count())
 }
 
@@ -77,7 +83,7 @@ pub(super) fn count_in(
         let newest = snapshots.pop().unwrap_or_default();
         let store = read_snap(&directory.snap(), &newest).and_then(|snap| snap.store().ok());
         let mut keys = V2Keys::stored(store, newest.index);
-        return match scanned.visit_others(summary, 0, |entry| keys.apply(entry)) {
+        return match scanned.visit_cluster_entries(summary, 0, |entry| keys.add_entry(entry)) {
             Some(at) => Err(Error::Changed(scanned.wal.path(at.segment).to_owned())),
             None => Ok(keys.count()),
         };

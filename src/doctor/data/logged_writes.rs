@@ -46,7 +46,7 @@ impl LoggedWrites {
 
     /// Returns whether the records that were taken are exactly the usable entries of `log`.
     pub(super) fn cover(&self, log: &WalIndex) -> bool {
-        !self.has_jump && log.is_intact() && self.last_seen == Some(log.last_index())
+        !self.has_jump && !log.summary.damaged && self.last_seen == Some(log.last_index())
     }
 
     /// Returns how many requests up to entry `index` have certainly raised the revision.

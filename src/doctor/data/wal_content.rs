@@ -6,7 +6,8 @@ use crate::format::snap::Attributes;
 use crate::format::wal::{ConfChange, ConfChangeType, Entry, EntryKind, EntryPayload, Metadata};
 use crate::inspect::MemberFacts;
 use crate::pb::etcdserverpb::AlarmRequest;
-use crate::recovery::{Buckets, Error, WalIndex, v2_keys};
+use crate::recovery::v2_keys::V2Keys;
+use crate::recovery::{Buckets, Error, WalIndex};
 
 /// What the usable WAL entries hold.
 #[derive(Default)]
@@ -97,11 +98,12 @@ impl WalContent {
         content.late_changes = late.map(|change| change.node).collect();
         content.highest_committed = content.committed.max(log.summary.newest_snap_file);
         content.committed_term = content.committed_term.max(log.term_at(content.committed)?);
-        log.each_other_entry(|entry| match entry.kind {
+        let mut v2_keys = V2Keys::stored(log.v2_store(), log.snapshot_index());
+        log.each_cluster_entry(|entry| match entry.kind {
             EntryKind::ConfChange => content.read_change(entry),
-            _ => content.read_request(entry, applied.unwrap_or(0)),
+            _ => content.read_request(entry, applied.unwrap_or(0), &mut v2_keys),
         })?;
-        content.v2_keys = v2_keys::count(log)?;
+        content.v2_keys = v2_keys.count();
         let writes = if seen.cover(log) { seen } else { LoggedWrites::read(log)? };
         content.last_write = writes.last;
         content.certain_writes = writes.count_certain(content.logged_commit);
@@ -139,10 +141,11 @@ impl WalContent {
         self.version_changes.extend(self.cluster_version.as_ref().map(change));
     }
 
-    fn read_request(&mut self, entry: &Entry<'_>, applied: u64) {
+    fn read_request(&mut self, entry: &Entry<'_>, applied: u64, v2_keys: &mut V2Keys) {
         match EntryPayload::decode(entry) {
             Ok(EntryPayload::V2(request)) => {
                 self.last_v2 = entry.index;
+                v2_keys.apply(entry.index, &request);
                 match (request.method(), request.path(), Attributes::member_at(request.path())) {
                     ("PUT", "/0/version", _) => self.read_version(entry, request.val(), true),
                     ("PUT", _, Some(id)) => {

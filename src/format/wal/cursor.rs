@@ -272,9 +272,12 @@ impl<'a> Cursor<'a> {
         Self { at, chain: Chain::Ignored, ..Self::new(wal) }
     }
 
-    /// Moves an unchecked cursor to the frame at `at`. The window stays, so a short move is cheap.
+    /// Moves an unchecked cursor to the frame at `at`.
     pub(super) fn seek(&mut self, at: Position) {
-        if at.segment != self.at.segment {
+        // After a long move, start with a small window again. A large one would read mostly records
+        // that the caller skips.
+        let end = self.window.start + self.window.bytes.len() as u64;
+        if at.segment != self.at.segment || at.offset > end + MIN_WINDOW_BYTES {
             self.window.release();
         }
         self.at = at;

@@ -13,9 +13,6 @@ use crate::pb::etcdserverpb::{InternalRaftRequest, Request};
 use crate::pb::nested::Deep;
 use crate::pb::wire::Wire;
 
-/// The numbers of `put`, `delete_range`, `txn` and `header` in an `InternalRaftRequest`.
-const KEY_REQUEST_FIELDS: [u32; 4] = [4, 5, 6, 100];
-
 #[expect(clippy::large_enum_variant, reason = "nearly every entry is V3, and none is stored")]
 pub(crate) enum EntryPayload {
     /// The entry that starts a leader's term.
@@ -42,21 +39,28 @@ impl Entry<'_> {
         }
     }
 
-    /// Returns whether the entry holds nothing but a put, a delete or a transaction.
+    /// Returns whether the entry may change the members, the version, an alarm or the v2 store.
     ///
-    /// This reads only the outer fields, so a search for rare requests need not decode the others.
-    pub(crate) fn is_key_request(&self) -> bool {
-        if self.kind != EntryKind::Normal || self.data().is_empty() {
-            return false;
+    /// This reads only the outer fields, so a search for such rare entries need not decode the others.
+    pub(crate) fn is_cluster_entry(&self) -> bool {
+        if self.kind != EntryKind::Normal {
+            return true;
         }
         let mut wire = Wire::new(self.data());
         while let Ok(tag) = wire.tag() {
-            let Some(tag) = tag else { return true };
-            if !KEY_REQUEST_FIELDS.contains(&tag.number) || wire.skip(tag).is_err() {
-                return false;
+            let Some(tag) = tag else { return false };
+            let is_routine = match tag.number {
+                // These fields of an `InternalRaftRequest` are for keys, leases, the header and auth.
+                3..=9 | 11 | 100 | 1000..=1204 => wire.skip(tag).is_ok(),
+                // A health check logs an empty alarm request, which only lists the alarms.
+                10 => wire.bytes(tag).is_ok_and(<[u8]>::is_empty),
+                _ => false,
+            };
+            if !is_routine {
+                break;
             }
         }
-        false
+        true
     }
 }
 
@@ -95,34 +99,43 @@ impl EntryPayload {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::pb::etcdserverpb::{DeleteRangeRequest, PutRequest, RequestHeader, TxnRequest};
-    use crate::pb::membershippb::ClusterMemberAttrSetRequest;
+    use crate::pb::etcdserverpb::AlarmRequest;
 
-    fn is_key_request(data: &[u8]) -> bool {
-        Entry { kind: EntryKind::Normal, term: 2, index: 9, data: Some(data) }.is_key_request()
+    fn is_cluster_entry(data: &[u8]) -> bool {
+        Entry { kind: EntryKind::Normal, term: 2, index: 9, data: Some(data) }.is_cluster_entry()
     }
 
     #[test]
-    fn only_key_requests_can_be_skipped() {
-        let keys = InternalRaftRequest {
-            header: Some(RequestHeader { id: 7, ..Default::default() }),
-            put: Some(PutRequest::default()),
-            delete_range: Some(DeleteRangeRequest::default()),
-            txn: Some(TxnRequest::default()),
+    fn only_routine_requests_can_be_skipped() {
+        let routine = InternalRaftRequest {
+            header: Some(Default::default()),
+            put: Some(Default::default()),
+            delete_range: Some(Default::default()),
+            txn: Some(Default::default()),
+            lease_grant: Some(Default::default()),
+            lease_revoke: Some(Default::default()),
+            authenticate: Some(Default::default()),
+            alarm: Some(Default::default()),
             ..Default::default()
         };
-        let data = keys.encode_to_vec();
-        assert!(is_key_request(&data));
-        assert!(!is_key_request(&[]));
-        assert!(!is_key_request(&[&data[..], &[0x80]].concat()), "the last tag is cut short");
+        let data = routine.encode_to_vec();
+        assert!(!is_cluster_entry(&data));
+        assert!(!is_cluster_entry(&[]));
+        assert!(is_cluster_entry(&[&data[..], &[0x80]].concat()), "the last tag is cut short");
 
         let v2 = Request { method: Some("PUT".into()), ..Default::default() };
-        assert!(!is_key_request(&v2.encode_to_vec()));
-        let with_v2 = InternalRaftRequest { v2: Some(v2), ..keys.clone() };
-        assert!(!is_key_request(&with_v2.encode_to_vec()));
-
-        let cluster_member_attr_set = Some(ClusterMemberAttrSetRequest::default());
-        let with_attributes = InternalRaftRequest { cluster_member_attr_set, ..keys };
-        assert!(!is_key_request(&with_attributes.encode_to_vec()));
+        assert!(is_cluster_entry(&v2.encode_to_vec()));
+        let alarm = AlarmRequest { action: 1, member_id: 0, alarm: 1 };
+        for request in [
+            InternalRaftRequest { v2: Some(v2), ..routine.clone() },
+            InternalRaftRequest { alarm: Some(alarm), ..routine.clone() },
+            InternalRaftRequest {
+                cluster_version_set: Some(Default::default()),
+                ..routine.clone()
+            },
+            InternalRaftRequest { cluster_member_attr_set: Some(Default::default()), ..routine },
+        ] {
+            assert!(is_cluster_entry(&request.encode_to_vec()), "{request:?}");
+        }
     }
 }

@@ -1,8 +1,8 @@
 //! Keeps what one pass over a log has found, so that later questions need no further pass.
 //!
-//! A reader learns its starting snapshot only at the end of the log. The pass therefore summarizes the
-//! log from its first entry, and that summary serves every start that it covers. The pass also notes
-//! the position of each entry that is not a key request, because the membership needs only those.
+//! A reader learns its starting snapshot only at the end of the log. The pass therefore starts at the
+//! index in the name of the first segment, and its summary serves every start that it covers. The pass
+//! also notes the position of each [cluster entry](Entry::is_cluster_entry).
 //!
 //! If the pass fails, or does not cover a start, the question reads the log again. That gives the
 //! exact error of a server.
@@ -28,11 +28,11 @@ pub(crate) struct ScannedWal {
     outline: Outline,
 }
 
-/// The records that are not key requests.
+/// The few records that describe the cluster.
 #[derive(Debug, Default)]
 struct Outline {
     snapshots: Vec<SnapshotRecord>,
-    /// The position and the index of each entry, including the overwritten ones.
+    /// The position and the index of each cluster entry, including the overwritten ones.
     entries: Vec<(Position, u64)>,
 }
 
@@ -44,7 +44,7 @@ impl Outline {
             self.snapshots.extend(SnapshotRecord::decode(data));
         } else if located.record.kind == RecordKind::Entry
             && let Ok(entry) = Entry::decode(data)
-            && !entry.is_key_request()
+            && entry.is_cluster_entry()
         {
             self.entries.push((located.at, entry.index));
         }
@@ -71,7 +71,7 @@ impl WalScanner {
         }
     }
 
-    /// Discards the summary. The caller must call this if its cursor has reported a break.
+    /// Discards the summary. A summary is wrong if the cursor has reported a break.
     pub(crate) fn give_up(&mut self) {
         self.reader = None;
     }
@@ -128,28 +128,30 @@ impl ScannedWal {
         summary.base() <= start.index
     }
 
-    /// Returns the position and the index of each entry that the pass has seen, except key requests.
-    /// That includes the overwritten entries.
-    pub(crate) fn other_entries(&self) -> &[(Position, u64)] {
+    /// Returns the position and the index of each cluster entry that the pass has seen, including the
+    /// overwritten ones.
+    pub(crate) fn cluster_entries(&self) -> &[(Position, u64)] {
         &self.outline.entries
     }
 
-    /// Visits the live entries of `summary` above `index` that are not key requests.
-    pub(crate) fn visit_others(
+    /// Visits the live cluster entries of `summary` above `index`, except those that a leader's snapshot
+    /// has replaced.
+    pub(crate) fn visit_cluster_entries(
         &self,
         summary: &Summary,
         index: u64,
         mut visit: impl FnMut(&Entry<'_>),
     ) -> UnreadableRecord {
         let visit = |entry: &Entry<'_>| {
-            if !entry.is_key_request() {
+            if entry.is_cluster_entry() {
                 visit(entry);
             }
             Ok::<_, Infallible>(())
         };
         let Ok(unreadable) = if self.summary.is_some() {
-            let entries = self.outline.entries.iter();
-            let live = entries.filter(|(at, own)| *own > index && summary.live.contains(*at, *own));
+            let live = self.outline.entries.iter().filter(|&&(at, own)| {
+                own > index && summary.live.contains(at, own) && !summary.live.is_passed(at, own)
+            });
             reread_entries(&self.wal, live.map(|(at, _)| *at), visit)
         } else {
             summary.visit_above(&self.wal, index, visit)
@@ -170,16 +172,20 @@ mod tests {
     use crate::pb::raftpb::HardState;
     use crate::pb::write::Release;
 
-    /// A put without a key, and a lease grant.
-    const REQUESTS: [&[u8]; 2] = [b"\x22\x00", b"\x42\x00"];
+    /// A put without a key, and a change of the cluster version.
+    const REQUESTS: [&[u8]; 2] = [b"\x22\x00", b"\xa2\x51\x00"];
+    const METADATA: Metadata = Metadata { node_id: 1, cluster_id: 1 };
+
+    fn committed(term: u64, index: u64) -> HardState {
+        HardState { term: Some(term), vote: Some(1), commit: Some(index) }
+    }
 
     /// Writes a log with overwritten entries, local and received snapshots, and purged segments.
     fn random_log(random: &mut Rng) -> Wal {
         let storage: Arc<dyn Storage> = Arc::new(InMemory::new());
         let folder = Path::new("wal");
         let options = Options { segment_bytes: 512, ..Options::new(Release::V3_4) };
-        let metadata = Metadata { node_id: 1, cluster_id: 1 };
-        let mut writer = wal::create(&storage, folder, metadata, &options).unwrap();
+        let mut writer = wal::create(&storage, folder, METADATA, &options).unwrap();
         let mut commit = 0;
         let mut term = 1;
         for _ in 0..random.usize(..40) {
@@ -211,8 +217,7 @@ mod tests {
             writer.append(Vec::from_iter(indexes.map(&mut entry)), None).unwrap();
             if random.bool() {
                 commit = random.u64(commit..=writer.encoder().last_index());
-                let state = HardState { term: Some(term), vote: Some(1), commit: Some(commit) };
-                writer.append([], Some(state)).unwrap();
+                writer.append([], Some(committed(term, commit))).unwrap();
             }
         }
         writer.flush().unwrap();
@@ -220,11 +225,11 @@ mod tests {
         wal::open_all_read_only(&*storage, folder).unwrap()
     }
 
-    /// Returns the index and the term of each entry after `index`, and whether it is a key request.
+    /// Returns the index and the term of each entry after `index`, and whether it is a cluster entry.
     fn entries_after(wal: &Wal, summary: &Summary, index: u64) -> Vec<(u64, u64, bool)> {
         let mut found = Vec::new();
         let Ok(unreadable) = summary.visit_above::<Infallible>(wal, index, |entry| {
-            found.push((entry.index, entry.term, entry.is_key_request()));
+            found.push((entry.index, entry.term, entry.is_cluster_entry()));
             Ok(())
         });
         assert_eq!(unreadable, None);
@@ -245,11 +250,31 @@ mod tests {
         let mut entries = entries_after(wal, &expected, start.index);
         assert_eq!(entries_after(wal, &ours, start.index), entries, "{start:?}");
         let mut others = Vec::new();
-        let unreadable = scanned.visit_others(&ours, start.index, |entry| {
-            others.push((entry.index, entry.term, false))
+        let unreadable = scanned.visit_cluster_entries(&ours, start.index, |entry| {
+            others.push((entry.index, entry.term, true))
         });
-        entries.retain(|(.., is_key_request)| !is_key_request);
+        entries.retain(|(.., is_cluster_entry)| *is_cluster_entry);
         assert_eq!((others, unreadable), (entries, None), "{start:?}");
+    }
+
+    #[test]
+    fn entries_that_a_snapshot_has_replaced_are_skipped() {
+        let storage: Arc<dyn Storage> = Arc::new(InMemory::new());
+        let folder = Path::new("wal");
+        let mut writer =
+            wal::create(&storage, folder, METADATA, &Options::new(Release::V3_4)).unwrap();
+        let entry =
+            |index| Entry { kind: EntryKind::Normal, term: 1, index, data: Some(REQUESTS[1]) };
+        writer.append([entry(1), entry(2)], Some(committed(1, 1))).unwrap();
+        writer.append_snapshot(&SnapshotRecord { index: 9, term: 1, conf_state: None }).unwrap();
+        writer.append([entry(10)], Some(committed(1, 10))).unwrap();
+        drop(writer);
+
+        let scanned = ScannedWal::read(wal::open_all_read_only(&*storage, folder).unwrap());
+        let mut seen = Vec::new();
+        scanned
+            .visit_cluster_entries(scanned.summary().unwrap(), 0, |entry| seen.push(entry.index));
+        assert_eq!(seen, [1, 10]);
     }
 
     #[test]

@@ -76,6 +76,7 @@ pub(crate) fn assess_and_scan(
             visit(located);
         }
     })?;
+    // An intact WAL has no break, which the scanner would not have seen.
     let scanned = scanner.zip(found.intact_wal.take()).map(|(scanner, wal)| scanner.finish(wal));
     Ok((found, scanned))
 }

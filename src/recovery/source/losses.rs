@@ -139,6 +139,7 @@ pub(super) struct Findings {
     pub(super) path: PathBuf,
     pub(super) losses: Vec<Loss>,
     pub(super) warnings: Vec<String>,
+    /// See [`is_behind_wal`].
     pub(super) is_behind_wal: bool,
     pub(super) database: Option<DatabaseFacts>,
     pub(super) scanned: Option<ScannedWal>,

@@ -50,7 +50,9 @@ impl LoggedChange {
         summary: &Summary,
     ) -> Result<Vec<Self>, disk::Error> {
         let mut changes = Vec::new();
-        match scanned.visit_others(summary, index, |entry| changes.extend(Self::decode(entry))) {
+        match scanned
+            .visit_cluster_entries(summary, index, |entry| changes.extend(Self::decode(entry)))
+        {
             Some(at) => Err(reread_error(&scanned.wal, at)),
             None => Ok(changes),
         }
