@@ -11,7 +11,6 @@ use crate::cmd::analysis::SummaryFormat;
 use crate::cmd::output::{Color, humanize, single_line};
 use crate::cmd::{Error, Exit, Progress, formats};
 use crate::format::input::InputSubject;
-use crate::format::wal::ScannedWal;
 use crate::inspect::logs;
 use crate::recovery::overview::{ContentFigures, FileSpan, InputKind, InputOverview};
 use crate::recovery::{self, RecoveryInput, source};
@@ -65,7 +64,7 @@ pub(super) fn run(args: &StatusArgs, context: &mut UtlContext) -> Result<Exit, E
 
 fn read(input: RecoveryInput<'_>, context: &UtlContext) -> Result<InputOverview, Error> {
     let progress = Progress::start(context.mode, "reading");
-    let replay = |scanned: Option<&ScannedWal>| {
+    let overview = InputOverview::read(input, |scanned| {
         let replayed = source::replay(input, scanned, ReplayEnd::Committed);
         drop(progress);
         let replayed = replayed.map_err(|error| error.to_string())?;
@@ -78,8 +77,8 @@ fn read(input: RecoveryInput<'_>, context: &UtlContext) -> Result<InputOverview,
             warn_about_end(input, context);
         }
         Ok(replayed)
-    };
-    InputOverview::read(input, replay).map_err(|error| match error {
+    });
+    overview.map_err(|error| match error {
         recovery::Error::Open(error) => error.into(),
         error => Error::new(error),
     })

@@ -134,8 +134,7 @@ impl ScannedWal {
         &self.outline.entries
     }
 
-    /// Visits the live cluster entries of `summary` above `index`, except those that a leader's snapshot
-    /// has replaced.
+    /// Visits the live cluster entries of `summary` above `index`.
     pub(crate) fn visit_cluster_entries(
         &self,
         summary: &Summary,
@@ -149,6 +148,7 @@ impl ScannedWal {
             Ok::<_, Infallible>(())
         };
         let Ok(unreadable) = if self.summary.is_some() {
+            // Skip the uncommitted entries that a leader's snapshot has replaced.
             let live = self.outline.entries.iter().filter(|&&(at, own)| {
                 own > index && summary.live.contains(at, own) && !summary.live.is_passed(at, own)
             });
