@@ -6,7 +6,7 @@
 use std::cell::Cell;
 use std::time::Duration;
 
-use tokio::time::{Instant, sleep};
+use tokio::time::{Instant, sleep, timeout};
 
 use crate::client::{Client, Error, KeepAliveError};
 use crate::ops::survey::for_probes;
@@ -85,6 +85,24 @@ impl RestartLock {
                 _ => {}
             }
         }
+    }
+
+    /// Returns whether this run has taken the lock, and has then failed to renew it in time.
+    pub(super) fn has_lapsed(&self) -> bool {
+        self.valid_until.get().is_some() && !self.is_held()
+    }
+
+    /// Waits until a lapsed lease is gone, so that the next run can start.
+    ///
+    /// A restart of the only member gives the lease a new TTL. A revocation is not safe, because the
+    /// ID may belong to another run by now. In that case, the wait times out.
+    pub(super) async fn await_expiry(&self) {
+        let expiry = async {
+            while !matches!(self.exists().await, Ok(false)) {
+                sleep(Duration::from_secs(1)).await;
+            }
+        };
+        let _ = timeout(2 * LOCK_TTL, expiry).await;
     }
 
     /// If this fails, the lease expires.

@@ -41,6 +41,8 @@ pub(crate) enum RestartEvent<'e> {
     /// A member that was down answers again. Its supervisor may have started it, so the run waits
     /// in case the hook still stops it.
     AwaitsLateStop(&'e Member),
+    /// All members are back, but the run can no longer revoke its lease.
+    AwaitsLockExpiry,
     Back {
         member: &'e Member,
         old_version: Option<&'e str>,

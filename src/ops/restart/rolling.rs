@@ -132,6 +132,10 @@ impl<'a> RollingRestart<'a> {
             while let Some(witness) = self.await_turn(&lock, report).await? {
                 self.restart(&witness, &hook, report).await?;
             }
+            if lock.has_lapsed() {
+                report(RestartEvent::AwaitsLockExpiry)?;
+                lock.await_expiry().await;
+            }
             Ok(())
         };
         let result = tokio::select! {

@@ -68,6 +68,12 @@ fn manual_member_that_still_drains_a_listener_is_not_back() {
 }
 
 #[test]
+#[ignore = "needs etcd in ETCDKIT_LIVE, and waits for 30 seconds"]
+fn manual_slow_restart_of_the_only_member_leaves_no_lock() {
+    run(Layout::Simple, etcd::newest_version(), &["--size=1"], "slow_single.sh");
+}
+
+#[test]
 #[ignore = "needs etcd in ETCDKIT_LIVE, and waits for 15 seconds"]
 fn manual_member_that_was_down_must_stay_up() {
     run(Layout::Simple, etcd::newest_version(), &[], "late_stop.sh");

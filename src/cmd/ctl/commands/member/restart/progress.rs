@@ -77,6 +77,9 @@ impl<'s> RestartPrinter<'s> {
             RestartEvent::AwaitsLateStop(member) => {
                 self.spin(format!("Checking that {} stays up", name(member)));
             }
+            RestartEvent::AwaitsLockExpiry => {
+                self.spin("Waiting for the lock to expire".to_owned())
+            }
             RestartEvent::Back { member, old_version, new_version, proof, took } => {
                 self.warn_of_weak_proof(proof);
                 let versions = match old_version {
