@@ -1,11 +1,11 @@
-//! Keeps what one pass over a log has found, so that later questions need no further pass.
+//! Keeps what one pass over a log has found, so that later readers need no further pass.
 //!
 //! A reader learns its starting snapshot only at the end of the log. The pass therefore starts at the
 //! index in the name of the first segment, and its summary serves every start that it covers. The pass
 //! also notes the position of each [cluster entry](Entry::is_cluster_entry).
 //!
-//! If the pass fails, or does not cover a start, the question reads the log again. That gives the
-//! exact error of a server.
+//! If the pass fails, or does not cover a start, [`ScannedWal`] reads the log again. It then reports
+//! the same error as a server.
 
 use std::convert::Infallible;
 use std::sync::Arc;

@@ -76,7 +76,7 @@ pub(crate) fn assess_and_scan(
             visit(located);
         }
     })?;
-    // An intact WAL has no break, which the scanner would not have seen.
+    // The scanner sees no breaks, so its result is valid only for an intact WAL.
     let scanned = scanner.zip(found.intact_wal.take()).map(|(scanner, wal)| scanner.finish(wal));
     Ok((found, scanned))
 }
