@@ -51,6 +51,10 @@ pub mod pb;
 mod recovery;
 pub mod server;
 mod store;
+#[cfg(test)]
+#[expect(dead_code, reason = "the unit tests need only a part of it")]
+#[path = "../tests/it/support/sweep.rs"]
+mod sweep;
 
 #[cfg(feature = "cli")]
 mod backup;

@@ -37,6 +37,8 @@ use sentences::{Library, Script};
 use situation::{Doctor, Supervisor};
 pub(super) use situation::{Fault, IN_USE, Run, SIZE, Situation};
 
+use crate::sweep;
+
 /// A broken rule, and a description of the case.
 type Violation = (String, String);
 
@@ -76,7 +78,15 @@ fn find_violations(situations: &[Situation]) -> Vec<Violation> {
 #[test]
 fn every_plan_follows_the_rules() {
     const THREADS: usize = 4;
-    let situations = situation::all();
+    let situations = sweep::choose(situation::all(), |it| {
+        let Situation { doctor, fault, supervisor, upgraded, room, .. } = it;
+        let switches = [it.has_password, it.is_clone, it.hides_metrics];
+        [
+            format!("{doctor:?} {fault:?} {supervisor:?}"),
+            format!("{fault:?} {upgraded:?} {room} {switches:?}"),
+            format!("{:?}", it.members),
+        ]
+    });
     let violations: Vec<_> = thread::scope(|scope| {
         let parts = situations.chunks(situations.len().div_ceil(THREADS));
         let threads: Vec<_> =

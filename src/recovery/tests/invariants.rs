@@ -27,7 +27,7 @@ macro_rules! invariants {
 
             #[test]
             fn few_seeds() {
-                run(0..4);
+                run(0..crate::sweep::seeds(4));
             }
 
             #[test]

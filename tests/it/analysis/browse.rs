@@ -12,7 +12,7 @@ use rustix::process::{Pid, Signal, WaitOptions, waitpid};
 use rustix::termios::{LocalModes, Winsize, tcgetattr, tcsetwinsize};
 
 use super::harness::KubernetesSandbox;
-use crate::support::etcd::servers;
+use crate::support::etcd::sampled_servers;
 use crate::support::process::send_signal;
 use crate::support::sandbox::{EKCTL, EKUTL};
 use crate::support::terminal::terminal;
@@ -297,7 +297,7 @@ fn restricted_user_on_ekd() {
 #[test]
 #[ignore = "needs real etcd in ETCDKIT_LIVE"]
 fn restricted_user_on_etcd() {
-    for (_, program) in servers() {
+    for (_, program) in sampled_servers() {
         follows_the_prefix_of_a_restricted_user(KubernetesSandbox::with_etcd(&program));
     }
 }

@@ -6,6 +6,7 @@ use serde_json::{Value, json};
 
 use super::harness::{KubernetesSandbox, gunzip, json_lines};
 use crate::support::sandbox::Outcome;
+use crate::support::sweep;
 
 const REVEAL: &str = "--show-secrets --encryption-config keys.yaml";
 const SECRET: &str = "/registry/secrets/shop-gudido/rotated";
@@ -124,7 +125,8 @@ fn many_objects_and_their_warnings_keep_the_key_order() {
         outcome.json_lines().iter().filter_map(name).collect()
     };
     let both = |line: &str| [sandbox.ctl(line), sandbox.utl(&format!("{line} many.db"))];
-    for keys in ["/registry/ --prefix", "--namespace a"] {
+    let selections = ["/registry/ --prefix", "--namespace a"];
+    for keys in sweep::last_or_all(selections) {
         for outcome in both(&format!("get {keys} -w k8s-json")) {
             assert_eq!(names(&outcome), sound);
             let warned = outcome.stderr.lines().map(|line| line.split(": ").nth(1).unwrap());

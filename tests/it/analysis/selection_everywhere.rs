@@ -6,6 +6,7 @@ use serde_json::json;
 
 use super::harness::{KubernetesSandbox, json_lines};
 use crate::support::etcd;
+use crate::support::sweep;
 
 /// The keys of one API server, relative to its root. Each has its resource and its namespace.
 const OBJECTS: [(&str, &str, &str); 12] = [
@@ -75,7 +76,7 @@ fn roots_of_several_segments_are_grouped_correctly() {
         assert_eq!(online, offline, "{flags}");
         online
     };
-    for root in roots {
+    for root in sweep::choose(roots, |root| [root.matches('/').count().to_string()]) {
         for prefix in [root, root.trim_end_matches('/')] {
             assert_eq!(
                 groups(&format!("--prefix {prefix} --by namespace")),
@@ -253,11 +254,10 @@ fn read_only_commands_take_a_bare_prefix_and_any_input() {
         if command != "top" {
             assert_eq!(sandbox.ctl(&format!("{command} /app/")).ok(), expected);
         }
-        for input in ["snapshots/s.db", "snapshots", "backups", "backups@latest"] {
-            for selection in ["/app/", "/app/ --prefix"] {
-                let output = sandbox.utl(&format!("{command} {selection} {input}")).ok();
-                assert!(output.contains("color") && !output.contains("jobs"), "{output}");
-            }
+        let inputs = ["snapshots/s.db", "snapshots", "backups", "backups@latest"];
+        for (input, selection) in sweep::pairs(inputs, ["/app/", "/app/ --prefix"]) {
+            let output = sandbox.utl(&format!("{command} {selection} {input}")).ok();
+            assert!(output.contains("color") && !output.contains("jobs"), "{output}");
         }
     }
     assert_eq!(sandbox.ctl("top /app/ -w json").json()["total"]["keys"], 1);
@@ -329,7 +329,8 @@ fn read_only_commands_take_a_key_file() {
     std::fs::write(sandbox.path("map.yaml"), map).unwrap();
     sandbox.script("import map.yaml; export --out e.ndjson; export --out e.gz --compress auto");
     std::fs::write(sandbox.path("get.json"), sandbox.ctl("get / --prefix -w json").ok()).unwrap();
-    for file in ["map.yaml", "e.ndjson", "e.gz", "get.json"] {
+    let files = ["map.yaml", "e.ndjson", "e.gz", "get.json"];
+    for file in sweep::last_or_all(files) {
         for command in [
             "get /app/port",
             "get /app/ --prefix --order DESCEND",

@@ -8,6 +8,7 @@ use serde_json::{Value, json};
 
 use super::harness::{KubernetesSandbox, json_lines};
 use crate::support::etcd;
+use crate::support::sweep;
 
 /// Each key with the letters of the selections that contain it.
 const KEYS: [(&str, &str); 17] = [
@@ -59,7 +60,9 @@ fn check_selections(sandbox: &KubernetesSandbox) {
     sandbox.script("snapshot save old.db");
     sandbox.fill(KEYS.map(|(key, _)| (key.into(), "new".into())));
     sandbox.script(&format!("del {}; del {}; snapshot save new.db", gone[0], gone[1]));
-    for (letter, flags) in SELECTIONS {
+    for (letter, flags) in
+        sweep::choose(SELECTIONS, |(_, flags)| [flags.contains("--prefix").to_string()])
+    {
         let all = KEYS.iter().filter(|(_, letters)| letters.contains(letter)).map(|(key, _)| *key);
         let (deleted, live): (Vec<_>, Vec<_>) = all.clone().partition(|key| gone.contains(key));
         let both = |command: &str| {

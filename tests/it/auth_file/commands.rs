@@ -287,7 +287,7 @@ async fn passwords_change_only_on_request() {
 #[tokio::test]
 #[ignore = "needs etcd in ETCDKIT_LIVE"]
 async fn passwords_change_only_on_request_in_etcd() {
-    for (_, binary) in etcd::servers() {
+    for (_, binary) in etcd::sampled_servers() {
         check_passwords(&Cluster::start(&binary, Login::Simple).await);
     }
 }

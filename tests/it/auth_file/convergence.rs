@@ -8,9 +8,9 @@ use etcdkit::pb::etcdserverpb::{DeleteRangeRequest, RangeRequest, TxnRequest};
 
 use super::harness::{Cluster, Login};
 use super::model::{BINARY, KEY, PREFIX, State};
-use crate::support::effort::{quick_or_long, seeds};
 use crate::support::etcd;
 use crate::support::sandbox::{EKD, Outcome};
+use crate::support::sweep::{self, seeds};
 
 const LOGINS: [Login; 3] = [Login::Simple, Login::Jwt, Login::Certificate];
 
@@ -124,6 +124,9 @@ impl Case {
     }
 }
 
+/// The number of changes in [`Case::with_every_change`].
+const CHANGES: usize = 15;
+
 /// Starts a server and enables auth, with runs that are each interrupted at their first change.
 async fn start_with_auth(binary: &Path, login: Login) -> Cluster {
     let cluster = Cluster::start(binary, login).await;
@@ -158,13 +161,26 @@ async fn check_random_case(cluster: &Cluster, seed: u64) {
     }
 }
 
-async fn check_interruptions(cluster: &Cluster, step: usize) {
+/// Loses the reply to each of the calls in `lost`. 0 stands for a run that loses none.
+async fn check_interruptions(cluster: &Cluster, lost: impl IntoIterator<Item = usize>) {
     let case = Case::with_every_change();
-    let total = case.check(cluster, None).await;
-    assert_eq!(total, 15);
-    for lost in (step..=total).step_by(step) {
-        case.check(cluster, Some(lost)).await;
+    for lost in lost {
+        if lost == 0 {
+            assert_eq!(case.check(cluster, None).await, CHANGES);
+        } else {
+            case.check(cluster, Some(lost)).await;
+        }
     }
+}
+
+/// Returns the interruptions that this run tries, for each kind of login.
+fn interruptions() -> Vec<(Login, Vec<usize>)> {
+    let cells = sweep::choose(sweep::cells(LOGINS, 0..=CHANGES), |(login, lost)| {
+        let part = lost.div_ceil(CHANGES / 2 + 1);
+        [format!("{login:?}"), part.to_string()]
+    });
+    let of_login = cells.chunk_by(|first, second| first.0 == second.0);
+    of_login.map(|cells| (cells[0].0, cells.iter().map(|cell| cell.1).collect())).collect()
 }
 
 #[tokio::test]
@@ -177,20 +193,18 @@ async fn random_files_apply_to_random_states() {
 
 #[tokio::test]
 async fn a_second_run_finishes_after_an_interruption_at_each_call() {
-    for login in LOGINS {
-        let step = if login == Login::Simple { 1 } else { quick_or_long(8, 1) };
-        check_interruptions(&start_with_auth(EKD.as_ref(), login).await, step).await;
+    for (login, lost) in interruptions() {
+        check_interruptions(&start_with_auth(EKD.as_ref(), login).await, lost).await;
     }
 }
 
 #[tokio::test]
 #[ignore = "needs etcd in ETCDKIT_LIVE"]
 async fn files_apply_to_etcd() {
-    for (index, (_, binary)) in etcd::servers().iter().enumerate() {
-        // The quick run gives each version one kind of login.
-        for login in LOGINS.into_iter().cycle().skip(index + 2).take(quick_or_long(1, 3)) {
+    for (index, (_, binary)) in etcd::sampled_servers().iter().enumerate() {
+        for (login, lost) in interruptions() {
             let cluster = start_with_auth(binary, login).await;
-            check_interruptions(&cluster, quick_or_long(8, 1)).await;
+            check_interruptions(&cluster, lost).await;
             for seed in 0..seeds(1) {
                 check_random_case(&cluster, seed * 5 + index as u64).await;
             }

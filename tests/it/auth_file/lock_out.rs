@@ -159,7 +159,7 @@ async fn unwanted_password_is_drift() {
 #[tokio::test]
 #[ignore = "needs etcd in ETCDKIT_LIVE"]
 async fn logins_are_predicted_for_etcd() {
-    for (_, binary) in etcd::servers() {
+    for (_, binary) in etcd::sampled_servers() {
         check_admin_logins(&binary).await;
         check_unwanted_password(&binary).await;
     }

@@ -8,8 +8,8 @@ use etcdkit::pb::etcdserverpb::HashKvRequest;
 use sha2::{Digest, Sha256};
 
 use super::harness::{Setup, delete, now, put};
-use crate::support::effort::seeds;
 use crate::support::sandbox;
+use crate::support::sweep::seeds;
 
 #[test]
 fn random_damage_never_restores_wrong_data() {
@@ -54,7 +54,8 @@ fn random_damage_never_restores_wrong_data() {
         Ok(())
     };
     let (mut restored, mut refused) = (0, 0);
-    for seed in 0..seeds(40) {
+    let seeds = seeds(40);
+    for seed in 0..seeds {
         let (mut random, mut changed) = (fastrand::Rng::with_seed(seed), Vec::new());
         for _ in 0..random.u8(1..=3) {
             let index = random.usize(..paths.len());
@@ -89,7 +90,10 @@ fn random_damage_never_restores_wrong_data() {
         changed.iter().for_each(|path| drop(fs::remove_file(path)));
         paths.iter().zip(&contents).for_each(|(path, content)| fs::write(path, content).unwrap());
     }
-    assert!(restored >= 10 && refused >= 10, "{restored} restored, {refused} refused");
+    assert!(
+        restored >= seeds / 4 && refused >= seeds / 4,
+        "{restored} restored, {refused} refused"
+    );
 }
 
 #[test]

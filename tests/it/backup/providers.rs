@@ -5,6 +5,7 @@ use http::request::Parts;
 
 use super::harness::{Setup, put};
 use super::mock_s3::{MockS3, parameter};
+use crate::support::sweep;
 
 /// Returns a backup on S3 whose chain N begins at revision N + 1, where `a` has the value N + 1.
 fn with_chains(count: usize) -> (Setup, MockS3) {
@@ -25,7 +26,8 @@ fn is_deletion(request: &Parts) -> bool {
 #[test]
 fn an_unreadable_chain_affects_only_itself() {
     let (setup, s3) = with_chains(4);
-    for refusal in [(403, "InvalidObjectState"), (400, "KMS.DisabledException")] {
+    let refusals = [(403, "InvalidObjectState"), (400, "KMS.DisabledException")];
+    for refusal in sweep::last_or_all(refusals) {
         s3.set_rule(move |request| reads_chain(request, 1).then_some(refusal));
         setup.run("ekctl put b 1; once");
         setup.assert_equals_server("$B", 0);

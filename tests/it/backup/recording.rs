@@ -3,7 +3,7 @@
 use rustix::process::Signal;
 
 use super::harness::{Setup, delete, now, put};
-use crate::support::etcd::{newest, servers};
+use crate::support::etcd::{newest, sampled_servers};
 use crate::support::process::eventually;
 
 macro_rules! scenarios {
@@ -34,7 +34,7 @@ scenarios!(
 
 fn on_each_etcd(scenario: fn(&mut Setup)) {
     std::thread::scope(|threads| {
-        for (version, binary) in servers() {
+        for (version, binary) in sampled_servers() {
             let thread = std::thread::Builder::new().name(format!("etcd {version}"));
             thread.spawn_scoped(threads, move || scenario(&mut Setup::on(binary))).unwrap();
         }

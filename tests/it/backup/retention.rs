@@ -2,6 +2,7 @@
 
 use super::damage::{extend_header, forge};
 use super::harness::{Setup, now};
+use crate::support::sweep;
 
 /// Returns a backup whose chain N begins at revision N + 1.
 fn with_three_chains() -> Setup {
@@ -115,7 +116,7 @@ fn a_compaction_does_not_hide_a_replacement() {
 
 #[test]
 fn a_restore_with_any_bump_begins_a_history() {
-    for bump in [1, 1000, 1_000_000_000] {
+    for bump in sweep::last_or_all([1, 1000, 1_000_000_000]) {
         let mut setup = Setup::new();
         // Two restores give the same cluster ID.
         setup.run("ekctl snapshot save empty.db");

@@ -13,9 +13,9 @@ use etcdkit::server::embedded::{Fault, Server};
 use tokio::task::{JoinHandle, JoinSet};
 use tokio::time::{sleep, timeout};
 
-use crate::support::effort::seeds;
 use crate::support::process::until;
 use crate::support::shell::bash;
+use crate::support::sweep::seeds;
 
 /// No lease expires during a test, so a key that is left behind stalls the queue.
 const TTL: i64 = 3600;

@@ -23,12 +23,13 @@ use sha2::{Digest, Sha256};
 use crate::support::database::forward;
 use crate::support::process::send_signal;
 use crate::support::sandbox;
+use crate::support::sweep;
 
 const ROWS: i64 = 30_000;
 
 fn rounds() -> u64 {
     let rounds = std::env::var("ETCDKIT_KILLS").ok().and_then(|count| count.parse().ok());
-    rounds.unwrap_or(10)
+    rounds.unwrap_or_else(|| sweep::seeds(10))
 }
 
 /// Creates a database of about 10 MB.
@@ -260,7 +261,8 @@ fn salvage_leaves_no_part_file_after_a_signal() {
         assert_eq!(runner.dir.path().read_dir().unwrap().count(), 1, "{signal:?}");
         status.code().is_none() && !is_complete
     };
-    for signal in [Signal::INT, Signal::TERM, Signal::HUP] {
+    let signals = [Signal::INT, Signal::TERM, Signal::HUP];
+    for signal in sweep::last_or_all(signals) {
         // On a busy machine, the command may finish first.
         assert!((0..100).any(|_| is_interrupted(signal)), "{signal:?}");
     }

@@ -29,10 +29,11 @@ use etcdkit::testing::store::StoreView;
 use etcdkit::wal;
 use rustix::io::Errno;
 
-use crate::support::effort::{quick_or_long, seeds};
+use crate::support::effort::quick_or_long;
 use crate::support::faulty_fs::{Action, FaultInjector, is_database, is_wal, with_faults};
 use crate::support::node::put;
 use crate::support::runtime::block_on;
+use crate::support::sweep::{self, seeds};
 
 const KEYS: u64 = 12;
 
@@ -290,11 +291,11 @@ fn full_run_seeds() -> impl Iterator<Item = u64> {
 }
 
 /// For each disk operation of a run, stops the machine there once and fails the operation once.
-/// The quick run samples the operations.
 fn interrupt_each_operation(seed: u64) {
     let (mut world, mut random) = (World::new(seed), Random::new(seed));
     world.run(&mut random, FULL_RUN_STEPS).unwrap();
-    for at in (0..world.storage.operations()).step_by(quick_or_long(7, 1)) {
+    // Twenty consecutive operations count as one kind.
+    for at in sweep::choose(0..world.storage.operations(), |at| [(at / 20).to_string()]) {
         for fault in [None, Some(DiskFault::Io)] {
             let (mut world, mut choices) = (World::new(seed), Random::new(seed ^ at << 20));
             match fault {
@@ -368,7 +369,7 @@ fn crash_at_each_operation_of_a_recovery_is_survived() {
 #[test]
 fn crash_at_each_operation_of_the_first_start_is_survived() {
     let boot = operations(1, 0);
-    each_seed(0..boot + 6, |at| {
+    each_seed(sweep::choose(0..boot + 6, |at| [(at / 5).to_string()]), |at| {
         for seed in 0..quick_or_long(1, 3) {
             crash(seed, |_, _| at);
         }

@@ -354,7 +354,7 @@ async fn mutex_and_etcdctl_lock_exclude_each_other() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 #[ignore = "needs etcd in ETCDKIT_LIVE"]
 async fn lock_guard_and_etcdctl_lock_exclude_each_other() {
-    for (version, binary) in etcd::servers() {
+    for (version, binary) in etcd::sampled_servers() {
         let cluster = Cluster::start(&binary, 1, &[]).await;
         let client = cluster.client().within(Duration::from_secs(20));
         let session = Session::new(&client, 3600).await.unwrap();

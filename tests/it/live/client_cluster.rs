@@ -221,7 +221,7 @@ fn print_counts(what: &str, counts: [usize; 3]) {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 #[ignore = "needs etcd in ETCDKIT_LIVE"]
 async fn put_outcomes_are_accurate_while_a_member_is_killed_or_frozen() {
-    for (version, binary) in etcd::servers() {
+    for (version, binary) in etcd::sampled_servers() {
         let cluster = Cluster::start(&binary, 3, &[]).await;
         let client = client_requiring_leader(&cluster);
         for (prefix, leader, killed) in [
@@ -266,7 +266,7 @@ async fn put_outcomes_are_accurate_while_a_member_is_killed_or_frozen() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 #[ignore = "needs etcd in ETCDKIT_LIVE"]
 async fn put_outcomes_are_accurate_while_the_leader_moves() {
-    for (version, binary) in etcd::servers() {
+    for (version, binary) in etcd::sampled_servers() {
         let cluster = Cluster::start(&binary, 3, &[]).await;
         let client = client_requiring_leader(&cluster);
         let workload = Workload::begin(&client, "moved");
@@ -337,7 +337,7 @@ async fn partitioned_member_is_avoided() {
 #[tokio::test]
 #[ignore = "needs etcd in ETCDKIT_LIVE"]
 async fn reads_are_spread_evenly_and_survive_a_dead_member() {
-    for (_, binary) in etcd::servers() {
+    for (_, binary) in etcd::sampled_servers() {
         let cluster = Cluster::start(&binary, 3, &[]).await;
         // A member that is still starting, or that seems silent under load, would lose its turn.
         let client = cluster.client_with(|config| config.patience = Duration::from_secs(20));
@@ -375,7 +375,7 @@ async fn reads_are_spread_evenly_and_survive_a_dead_member() {
 #[tokio::test]
 #[ignore = "needs etcd in ETCDKIT_LIVE"]
 async fn lost_quorum_errors_name_every_endpoint() {
-    for (_, binary) in etcd::servers() {
+    for (_, binary) in etcd::sampled_servers() {
         let cluster = Cluster::start(&binary, 3, &[]).await;
         cluster.kill_all([0, 1]);
         let left = cluster.client().at(&cluster.endpoint(2)).within(Duration::from_secs(5));
@@ -448,7 +448,7 @@ async fn watch_moves_away_from_a_frozen_member() {
 #[tokio::test]
 #[ignore = "needs etcd in ETCDKIT_LIVE"]
 async fn compaction_during_a_disconnect_reports_the_missing_revisions() {
-    for (_, binary) in etcd::servers() {
+    for (_, binary) in etcd::sampled_servers() {
         let cluster = Cluster::start(&binary, 1, &[]).await;
         let proxy = Proxy::start(cluster.endpoint(0).parse().unwrap()).await;
         let direct = cluster.client().within(Duration::from_secs(20));
@@ -478,7 +478,7 @@ async fn compaction_during_a_disconnect_reports_the_missing_revisions() {
 #[tokio::test]
 #[ignore = "needs etcd in ETCDKIT_LIVE"]
 async fn events_of_one_revision_arrive_together_above_the_message_limit() {
-    for (_, binary) in etcd::servers() {
+    for (_, binary) in etcd::sampled_servers() {
         let cluster = Cluster::start(&binary, 1, &[]).await;
         let client = cluster.client().within(Duration::from_secs(20));
         let value = "v".repeat(11_000);
@@ -540,7 +540,7 @@ async fn short_lease_survives_its_leader_but_not_the_quorum() {
 #[tokio::test]
 #[ignore = "needs etcd in ETCDKIT_LIVE"]
 async fn lock_and_election_services_work() {
-    for (_, binary) in etcd::servers() {
+    for (_, binary) in etcd::sampled_servers() {
         let cluster = Cluster::start(&binary, 1, &[]).await;
         let client = cluster.client().within(Duration::from_secs(20));
         let grant = || client.lease_grant(LeaseGrantRequest { ttl: 60, id: 0 });

@@ -144,7 +144,7 @@ fn permission(role: &str) -> AuthRoleGrantPermissionRequest {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 #[ignore = "needs etcd in ETCDKIT_LIVE"]
 async fn certificate_identity_survives_auth_changes() {
-    for (_, binary) in etcd::servers() {
+    for (_, binary) in etcd::sampled_servers() {
         let server = TlsServer::start(&binary, &["127.0.0.1"], true);
         let as_user =
             |name: &str| server.client("https://", server.client_files(&server.ours, name));
@@ -190,7 +190,7 @@ async fn certificate_identity_survives_auth_changes() {
 #[tokio::test]
 #[ignore = "needs etcd in ETCDKIT_LIVE"]
 async fn jwt_is_renewed_after_an_auth_change() {
-    for (version, binary) in etcd::servers() {
+    for (version, binary) in etcd::sampled_servers() {
         let dir = tempfile::tempdir().unwrap();
         let key = write_file(dir.path(), "secret", "0123456789abcdef0123456789abcdef");
         let token = format!("jwt,priv-key={},sign-method=HS256,ttl=5m", key.display());

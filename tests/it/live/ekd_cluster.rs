@@ -11,7 +11,7 @@ use serde_json::Value;
 use tempfile::TempDir;
 
 use crate::support::cluster::Cluster;
-use crate::support::etcd::{self, servers};
+use crate::support::etcd::{self, sampled_servers};
 use crate::support::process::{Server, eventually, start_command};
 use crate::support::sandbox::{self, EKD, Outcome};
 use crate::support::shell::bash_with_defaults;
@@ -73,7 +73,7 @@ impl<'a> User<'a> {
 /// Runs `test` concurrently for each installed version.
 fn each_version(test: impl Fn(&str, User<'_>) + Sync) {
     std::thread::scope(|threads| {
-        for (version, etcd) in servers() {
+        for (version, etcd) in sampled_servers() {
             let test = &test;
             let thread = std::thread::Builder::new().name(format!("etcd {version}"));
             thread.spawn_scoped(threads, move || test(version, User::new(&etcd))).unwrap();

@@ -216,7 +216,7 @@ fn kill_each_step_of_the_undo(cluster: &Cluster, undo: &str) {
 #[ignore = "needs strace, and etcd in ETCDKIT_LIVE"]
 fn etcd_starts_with_the_old_data_or_the_new_or_not_at_all() {
     std::thread::scope(|threads| {
-        for (version, program) in etcd::servers() {
+        for (version, program) in etcd::sampled_servers() {
             threads.spawn(move || check(version, program));
         }
     });

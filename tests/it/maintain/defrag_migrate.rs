@@ -15,8 +15,9 @@ use etcdkit::testing::wal;
 use prost::Message as _;
 
 use crate::support::database::{Rows, rows_of};
-use crate::support::effort::{quick_or_long, seeds};
+use crate::support::effort::quick_or_long;
 use crate::support::faulty_fs::{FaultInjector, with_faults};
+use crate::support::sweep::seeds;
 
 const DB: &str = "d/member/snap/db";
 /// The `meta` bucket of an etcd 3.6 database.

@@ -15,11 +15,12 @@ use etcdkit::testing::wal::{self, Preallocation, Start};
 use sha2::{Digest, Sha256};
 
 use crate::support::database::forward;
-use crate::support::effort::{quick_or_long, seeds};
+use crate::support::effort::quick_or_long;
 use crate::support::faulty_fs::{Action, FaultInjector, with_faults};
 use crate::support::files::files;
 use crate::support::fixtures;
 use crate::support::sandbox::{self, EKUTL, Outcome};
+use crate::support::sweep::seeds;
 
 fn snapshot() -> Vec<u8> {
     let path = fixtures::fixture("bolt/compacted-3.6.14.snapshot.db");

@@ -8,6 +8,7 @@ use regex::Regex;
 
 use super::{guides, tutorials};
 use crate::support::shell::bash;
+use crate::support::sweep;
 
 /// Prints the revisions of the keys and of the users, and the leases.
 const STATE: &str = "ekctl get any -w json; ekctl auth status; ekctl lease list";
@@ -33,7 +34,7 @@ fn follow_pages(prelude: &str) -> Vec<String> {
         assert_eq!(run(STATE), before, "{log}");
         log
     };
-    scripts.chain([guide, readme]).map(follow).collect()
+    sweep::last_or_all(scripts.chain([guide, readme])).into_iter().map(follow).collect()
 }
 
 #[test]

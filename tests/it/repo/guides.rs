@@ -13,6 +13,7 @@ use std::path::{Path, PathBuf};
 
 use crate::support::etcd;
 use crate::support::shell::bash;
+use crate::support::sweep;
 
 const DIRECTORIES: [&str; 9] = [
     "",
@@ -61,11 +62,14 @@ pub(super) fn checked(page: &str, command: &str) -> String {
     format!("{command}\n[ $? = {code} ] || {{ echo '{page}: failed: {quoted}'; exit 1; }}\n")
 }
 
+fn setup_script(page: &Path) -> PathBuf {
+    root().join("tests/docs").join(page.with_extension("sh").file_name().unwrap())
+}
+
 /// Runs a page's commands. With `etcd`, this includes the live blocks.
 fn run_page(page: &Path, etcd: Option<&Path>) {
     let name = page.file_stem().unwrap().to_string_lossy();
-    let setup =
-        fs::read_to_string(root().join(format!("tests/docs/{name}.sh"))).unwrap_or_default();
+    let setup = fs::read_to_string(setup_script(page)).unwrap_or_default();
     let mut script = format!("set -e\n{setup}\nset +e\n");
     let commands = commands(&fs::read_to_string(page).unwrap(), etcd.is_some());
     assert!(!commands.is_empty(), "{name} has no commands");
@@ -99,8 +103,9 @@ fn troubleshooting_commands_run() {
 fn guide_commands_run() {
     let mut guides = pages("docs/guides");
     guides.retain(|guide| !NOT_RUN.iter().any(|name| guide.ends_with(name)));
-    assert!(!guides.is_empty());
-    guides.iter().for_each(|guide| run_page(guide, None));
+    guides.sort();
+    let has_setup = |guide: &PathBuf| [setup_script(guide).exists().to_string()];
+    sweep::choose(guides, has_setup).iter().for_each(|guide| run_page(guide, None));
 }
 
 /// A page runs without its script if the two have different names.

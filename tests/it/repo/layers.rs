@@ -7,7 +7,8 @@ type Layers = &'static [&'static [&'static str]];
 
 /// The directories of `src`, lowest layer first. Each may use only lower layers.
 const LAYERS: Layers = &[
-    &["pb"],
+    // `sweep` is a file of `tests/it/support`, and exists only in the unit tests.
+    &["pb", "sweep"],
     &["base"],
     &["format"],
     &["keys"],

@@ -1,5 +1,6 @@
 //! Checks that the data of each release still opens.
 
+use std::collections::BTreeSet;
 use std::fs;
 use std::path::PathBuf;
 
@@ -9,7 +10,13 @@ use tempfile::TempDir;
 use crate::support::etcd;
 use crate::support::fixtures::fixture;
 use crate::support::shell::bash;
+use crate::support::sweep;
 
+/// The commits of the releases, oldest first.
+const RELEASES: &[&str] = &[
+    "bc4599c", "3b5c887", "684d949", "2798943", "0d61962", "3d4dbb5", "8ea1279", "50b48e1",
+    "6ae9700", "1d5249e", "b1bd5b5", "1aa3bfd",
+];
 const GET: &str = "get '' --from-key -w json";
 const REVISIONS: [(u32, &str); 2] = [(0, "kvs.json"), (100, "kvs-at-100.json")];
 
@@ -20,18 +27,24 @@ struct Release {
 }
 
 impl Release {
+    fn unpack(commit: &str) -> Self {
+        let (fixture, home) = (fixture("released").join(commit), tempfile::tempdir().unwrap());
+        let packed = fs::File::open(fixture.join("stored.tar.zst")).unwrap();
+        tar::Archive::new(zstd::Decoder::new(packed).unwrap()).unpack(home.path()).unwrap();
+        Self { fixture, home }
+    }
+
     /// Returns the releases that have stored `name`. Only the `older` ones predate its format.
+    /// A sample has the newest release.
     fn with(name: &str, older: usize) -> Vec<Self> {
-        let all = fs::read_dir(fixture("released")).unwrap().map(|entry| {
-            let (fixture, home) = (entry.unwrap().path(), tempfile::tempdir().unwrap());
-            let packed = fs::File::open(fixture.join("stored.tar.zst")).unwrap();
-            tar::Archive::new(zstd::Decoder::new(packed).unwrap()).unpack(home.path()).unwrap();
-            Self { fixture, home }
-        });
-        let (found, others): (Vec<_>, Vec<_>) =
-            all.partition(|it| it.home.path().join(name).exists());
-        assert_eq!(others.len(), older, "{name}");
-        assert!(found.len() + older >= 12, "a release's fixture is missing");
+        let mut found = Vec::new();
+        for (at, commit) in sweep::last_or_all(RELEASES.iter().enumerate()) {
+            let release = Self::unpack(commit);
+            assert_eq!(release.home.path().join(name).exists(), at >= older, "{commit}: {name}");
+            if at >= older {
+                found.push(release);
+            }
+        }
         found
     }
 
@@ -75,6 +88,13 @@ impl Release {
 }
 
 #[test]
+fn every_recorded_release_is_listed() {
+    let entries = fs::read_dir(fixture("released")).unwrap();
+    let recorded = BTreeSet::from_iter(entries.map(|entry| entry.unwrap().file_name()));
+    assert_eq!(recorded, RELEASES.iter().map(Into::into).collect());
+}
+
+#[test]
 fn data_directories_snapshots_and_contexts_open() {
     for release in Release::with("data", 0) {
         release.assert_serves("--data-dir data");
@@ -91,9 +111,9 @@ fn data_directories_snapshots_and_contexts_open() {
 
 #[test]
 fn contexts_keep_their_pod_and_api_server() {
-    let releases = Release::with("config", 0);
-    for commit in ["50b48e1", "6ae9700", "1d5249e", "b1bd5b5"] {
-        let release = releases.iter().find(|it| it.fixture.ends_with(commit)).unwrap();
+    let commits = ["50b48e1", "6ae9700", "1d5249e", "b1bd5b5"];
+    for commit in sweep::last_or_all(commits) {
+        let release = Release::unpack(commit);
         let context = release.run("XDG_CONFIG_HOME=$PWD/config ekctl context show gateway");
         for value in ["apisix/etcd-0", "prod", "https://127.0.0.1:34012"] {
             assert!(context.contains(value), "{context}");

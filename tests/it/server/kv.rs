@@ -15,6 +15,7 @@ use prost::Message;
 
 use crate::support::in_memory::InMemoryServer;
 use crate::support::requests::{delete, put};
+use crate::support::sweep;
 use crate::support::wire::{RawResponse, Sender, call, connect, framed, unary};
 
 fn bytes(text: impl AsRef<[u8]>) -> Bytes {
@@ -411,7 +412,10 @@ async fn range_of_large_values_honors_its_limit() {
     for at in 0..KEYS {
         client.put(put(&format!("k{at:02}"), &value(at))).await.unwrap();
     }
-    for limit in 0..=KEYS + 1 {
+    let kind = |limit: &usize| {
+        [format!("{} {:?}", *limit == 0, limit.cmp(&KEYS)), (limit % 5).to_string()]
+    };
+    for limit in sweep::choose(0..=KEYS + 1, kind) {
         let request = RangeRequest { limit: limit as i64, ..get("k", "l") };
         let response = client.get(request.clone()).await.unwrap();
         let returned = if limit == 0 { KEYS } else { limit.min(KEYS) };

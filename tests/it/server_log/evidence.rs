@@ -3,6 +3,7 @@
 use serde_json::json;
 
 use super::harness::{READY, explain, recorded, report, report_of, rows, start, zap};
+use crate::support::sweep;
 
 const THROWAWAY: &str = r#","data-dir":"/var/lib/rancher/k3s/server/db/etcd-tmp""#;
 
@@ -73,7 +74,7 @@ fn the_cause_of_a_failed_unit_outranks_its_status() {
 
 #[test]
 fn unknown_text_keeps_its_secrets() {
-    for text in [
+    let texts = [
         "etcdctl user add root canary",
         "ran tool --user root:canary",
         "ran tool -p canary",
@@ -91,7 +92,10 @@ fn unknown_text_keeps_its_secrets() {
         "bad value \"two canary\" or 'canary' or pw=canary",
         "rejected canaryTokenValue.12 and canary.0123456789abcdef and eyJcanary.a.b",
         "header:<ID:1 > put:<key:canary",
-    ] {
+    ];
+    for text in
+        sweep::choose(texts, |text| [format!("{:?}", ["=", ":", "\""].map(|it| text.contains(it)))])
+    {
         let script = explain(&[("a", format!("Error: {text}"))], &[]).exits(2).warns("[hidden]");
         let log = zap(0, "warn", &format!("new|\"error\":{}", json!(text)))
             + &zap(0, "error", &format!("new|\"reason\":{}", json!(text)))

@@ -7,6 +7,7 @@ use proptest::sample::Index;
 use serde_json::{Value, json};
 
 use super::harness::{recorded, report, report_of, rows};
+use crate::support::sweep;
 
 const STAMP: &str = "2026-12-29T05:00:00.123456789Z";
 const FOREIGN: &str = r#"E1229 05:00:00.000000 812 server.go:1] "leaderelection lost"
@@ -66,7 +67,8 @@ fn findings(report: &Value) -> [Vec<String>; 4] {
 
 #[test]
 fn wrappers_change_nothing() {
-    for name in ["3.4-failover/m3", "3.5-crashes/m3", "3.7-failover/m3"] {
+    let names = ["3.4-failover/m3", "3.5-crashes/m3", "3.7-failover/m3"];
+    for name in sweep::last_or_all(names) {
         let log: String = recorded(name).split_inclusive('\n').take(400).collect();
         let expected = findings(&report(&log));
         for form in FORMS {
@@ -151,7 +153,7 @@ static LINES: LazyLock<Vec<String>> = LazyLock::new(|| {
 });
 
 proptest! {
-    #![proptest_config(ProptestConfig { cases: 24, ..ProptestConfig::default() })]
+    #![proptest_config(ProptestConfig { cases: sweep::seeds(24) as u32, ..ProptestConfig::default() })]
 
     #[test]
     fn rotation_at_any_line_changes_nothing(cuts: [Index; 2], turn in 0..3usize) {

@@ -7,6 +7,7 @@ use proptest::sample::select;
 use serde_json::{Value, json};
 
 use super::harness::{READY, SLOW_SYNC, identify, recorded, report, report_of, rows, start, zap};
+use crate::support::sweep;
 
 const INCIDENTS: &[&str] = &[
     "3.4-failover",
@@ -134,7 +135,9 @@ fn an_excerpt_of_crashes_adds_nothing_in_either_order() {
         assert_eq!(expected[&(kind.into(), "m3".into())], 1, "{kind}");
     }
     let events = ["panic", "fatal", "failed to find remote peer"];
-    for at in (0..lines.len()).filter(|at| events.iter().any(|it| lines[*at].contains(it))) {
+    let event_at = |at: &usize| events.iter().find(|it| lines[*at].contains(*it));
+    let cuts = (0..lines.len()).filter(|at| event_at(at).is_some());
+    for at in sweep::choose(cuts, |at| [format!("{:?}", event_at(at))]) {
         for excerpt in [lines[..at].concat(), lines[at..].concat()] {
             for [first, second] in [["a", "b"], ["b", "a"]] {
                 let found = counts(&report_of(&[(first, &whole), (second, &excerpt)]));
@@ -185,14 +188,14 @@ fn check_mixed(logs: &[(&str, String)]) {
 
 #[test]
 fn mixed_logs_move_no_problem_and_grow_no_count() {
-    for incident in INCIDENTS {
+    for incident in sweep::last_or_all(INCIDENTS) {
         check_mixed(&["m1", "m2", "m3"].map(|it| (it, recorded(&format!("{incident}/{it}")))));
     }
 }
 
 proptest! {
     #![proptest_config(ProptestConfig {
-        cases: 24,
+        cases: sweep::seeds(24) as u32,
         rng_seed: proptest::test_runner::RngSeed::Fixed(1),
         ..ProptestConfig::default()
     })]

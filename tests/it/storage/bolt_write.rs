@@ -11,8 +11,8 @@ use etcdkit::testing::disk::simulator::{Random, Simulator, each_seed};
 use etcdkit::testing::disk::{Handle, InMemory, OnDisk, Open, Storage};
 use proptest::prelude::*;
 
-use crate::support::effort::seeds;
 use crate::support::sandbox;
+use crate::support::sweep::seeds;
 
 type Rows = BTreeMap<Vec<u8>, Vec<u8>>;
 type Model = BTreeMap<&'static str, Rows>;

@@ -16,9 +16,9 @@ use etcdkit::testing::store::{
 use proptest::prelude::*;
 use rustix::io::Errno;
 
-use crate::support::effort::seeds;
 use crate::support::faulty_fs::{Action, FaultInjector, with_faults};
 use crate::support::stop_flag::SetOnDrop;
+use crate::support::sweep::seeds;
 
 /// A key's mod revision, create revision, version, value and lease.
 type Record = (i64, i64, i64, Vec<u8>, i64);

@@ -81,7 +81,9 @@ fn sweep(content: &[u8], step: usize) -> usize {
 
 #[test]
 fn sampled_damage_does_not_panic() {
-    for (name, step) in NAMES.into_iter().zip([97, 101, 103, 107]) {
+    for (name, step) in
+        crate::support::sweep::last_or_all(NAMES.into_iter().zip([97, 101, 103, 107]))
+    {
         assert!(sweep(&read_fixture(name), step) > 150);
     }
 }

@@ -15,10 +15,11 @@ use etcdkit::testing::wal::{
 use rustix::io::Errno;
 
 use crate::support::data_dir::hard_state;
-use crate::support::effort::{quick_or_long, seeds};
+use crate::support::effort::quick_or_long;
 use crate::support::faulty_fs::{Action, FaultInjector, with_faults};
 use crate::support::fixtures;
 use crate::support::process::wait_until;
+use crate::support::sweep::seeds;
 
 const WAL_DIR: &str = "member/wal";
 

@@ -7,6 +7,7 @@ use std::env;
 use std::path::PathBuf;
 
 use super::sandbox::{self, Outcome};
+use super::sweep;
 
 /// The directory names, oldest first. Only `3.5.1` names an exact release.
 ///
@@ -44,6 +45,11 @@ pub(crate) fn optional(version: &str, name: &str) -> Option<PathBuf> {
 /// Returns the server of each installed version, oldest first.
 pub(crate) fn servers() -> Vec<(&'static str, PathBuf)> {
     servers_where(|_| true)
+}
+
+/// Like [`servers`], for a test whose subject is not the version. A sample has the newest one.
+pub(crate) fn sampled_servers() -> Vec<(&'static str, PathBuf)> {
+    sweep::last_or_all(servers())
 }
 
 /// Like [`servers`], but only for the versions that `filter` accepts.

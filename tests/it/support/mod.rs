@@ -37,6 +37,7 @@ pub(crate) mod shell;
 pub(crate) mod slow_link;
 pub(crate) mod slow_machine;
 pub(crate) mod stop_flag;
+pub(crate) mod sweep;
 pub(crate) mod terminal;
 pub(crate) mod tracked_cluster;
 pub(crate) mod wal_records;

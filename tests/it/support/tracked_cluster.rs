@@ -13,15 +13,15 @@ use super::advice::fill_in;
 use super::assertions::assert_has;
 use super::cluster::Cluster;
 use super::database::set;
-use super::etcd::servers;
+use super::etcd::sampled_servers;
 use super::process::eventually;
 use super::shell::bash;
 
-/// Runs `test` on a new, unstarted cluster for each installed etcd version. The tests mostly wait
-/// for etcd's timers, so the versions run concurrently.
+/// Runs `test` on a new, unstarted cluster for each of the [`sampled_servers`]. The tests mostly
+/// wait for etcd's timers, so the versions run concurrently.
 pub(crate) fn each_version(test: impl Fn(&mut TrackedCluster) + Sync) {
     std::thread::scope(|threads| {
-        for (version, binary) in servers() {
+        for (version, binary) in sampled_servers() {
             let thread = std::thread::Builder::new().name(format!("etcd {version}"));
             let test = &test;
             thread

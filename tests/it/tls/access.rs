@@ -7,6 +7,7 @@ use std::path::Path;
 use super::setup::{CertificateDir, EKCTL, EKD, IDENTITY, MUTUAL, assert_rejected};
 use crate::support::ekd::ekd;
 use crate::support::etcd;
+use crate::support::sweep;
 
 /// Config lines, and the certificates that etcd admits with them.
 const GO_FIELDS: [(&str, &str); 5] = [
@@ -28,7 +29,9 @@ const LISTS: [(&str, &str); 6] = [
 ];
 
 fn check_admitted(program: &Path, cases: &[(&str, &str)]) {
-    for (config, expected) in cases {
+    for (config, expected) in
+        sweep::choose(cases, |(_, expected)| [expected.split(' ').count().to_string()])
+    {
         let certs = CertificateDir::new();
         certs.install("revoked-der.crl", "crl");
         let server = certs.serve_config(program, config);

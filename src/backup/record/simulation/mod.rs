@@ -31,7 +31,7 @@ fn check_seeds(count: u64) {
 
 #[test]
 fn every_revision_is_restorable_or_its_loss_is_reported() {
-    check_seeds(25);
+    check_seeds(crate::sweep::seeds(25));
 }
 
 #[test]

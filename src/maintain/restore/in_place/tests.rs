@@ -95,7 +95,7 @@ fn served(disk: &Simulator) -> Option<Files> {
 
 #[test]
 fn separate_wal_is_never_mixed_and_the_same_command_finishes_the_restore() {
-    each_seed(0..2, |seed| {
+    each_seed(0..crate::sweep::seeds(2), |seed| {
         let start = prepared_with_separate_wal(seed);
         let (old, new) = (served(&start).unwrap(), files(&start, "/plain/member"));
         let undisturbed = start.after_power_loss();

@@ -5,6 +5,7 @@ use std::fs;
 use super::bench::{Bench, REMOTE_HOST};
 use super::scripted_cluster::{Cluster, Loss, State};
 use crate::support::fixtures::read_fixture;
+use crate::support::sweep;
 
 /// Returns a cluster in which the members from `first` on have this state.
 fn cluster_with(state: State, first: usize) -> Cluster {
@@ -73,7 +74,7 @@ async fn dead_learner_is_not_promoted_even_if_the_quorum_holds() {
 async fn corrupt_alarm_keeps_the_sound_voters_and_lets_the_corrupt_one_go() {
     let bench = Bench::new();
     // Only m3 is ever in doubt. Each digit is the hash of a member, and 0 is a member that is down.
-    for (hashes, named, target, may_go) in [
+    let clusters = [
         ("112", 3, "m3", true),
         ("112", 3, "m2", false),
         ("112", 3, "m1", false),
@@ -85,18 +86,18 @@ async fn corrupt_alarm_keeps_the_sound_voters_and_lets_the_corrupt_one_go() {
         ("11211", 3, "m2", true),
         ("112", 0, "m2", false),
         ("112", 0, "m3", true),
-    ] {
-        for command in ["status --can-stop", "member remove"] {
-            let mut cluster = Cluster::healthy(hashes.len());
-            (cluster.suspect, cluster.alarm) = (named, Some("CORRUPT"));
-            for (member, hash) in cluster.members.iter_mut().zip(hashes.bytes()) {
-                member.hash = hash.into();
-                member.state = if hash == b'0' { State::Down } else { State::Works };
-            }
-            let run = bench.run(cluster, &[1], &format!("{command} {target}")).await;
-            let outcome = (run.code == 0, run.says("m3, which a CORRUPT alarm puts in doubt"));
-            assert_eq!(outcome, (may_go, !may_go), "{hashes}, {command} {target}: {run:?}");
+    ];
+    let commands = ["status --can-stop", "member remove"];
+    for ((hashes, named, target, may_go), command) in sweep::pairs(clusters, commands) {
+        let mut cluster = Cluster::healthy(hashes.len());
+        (cluster.suspect, cluster.alarm) = (named, Some("CORRUPT"));
+        for (member, hash) in cluster.members.iter_mut().zip(hashes.bytes()) {
+            member.hash = hash.into();
+            member.state = if hash == b'0' { State::Down } else { State::Works };
         }
+        let run = bench.run(cluster, &[1], &format!("{command} {target}")).await;
+        let outcome = (run.code == 0, run.says("m3, which a CORRUPT alarm puts in doubt"));
+        assert_eq!(outcome, (may_go, !may_go), "{hashes}, {command} {target}: {run:?}");
     }
 }
 

@@ -9,7 +9,7 @@ use super::run::{shell, stderr};
 use crate::support::advice;
 use crate::support::certificates::{Authority, acceptor};
 use crate::support::cluster::Cluster;
-use crate::support::etcd::servers;
+use crate::support::etcd::sampled_servers;
 use crate::support::fake_server::{Exchange, FakeServer};
 use crate::support::files::write_file;
 
@@ -64,7 +64,7 @@ fn expect<'a>(report: &'a Value, check: &str, status: &str, text: &str) -> &'a V
 #[tokio::test]
 #[ignore = "needs etcd in ETCDKIT_LIVE"]
 async fn dead_members_do_not_hide_the_rest() {
-    for (_, binary) in servers() {
+    for (_, binary) in sampled_servers() {
         let cluster = start(&binary, &[]).await;
         let (code, report) = doctor(&format!("--endpoints={}", cluster.endpoint(0))).await;
         assert_eq!(code, 0, "{report:#}");
@@ -109,7 +109,7 @@ async fn dead_members_do_not_hide_the_rest() {
 #[tokio::test]
 #[ignore = "needs etcd in ETCDKIT_LIVE"]
 async fn suggested_commands_clear_nospace() {
-    for (version, binary) in servers() {
+    for (version, binary) in sampled_servers() {
         let cluster = start(&binary, &["--quota-backend-bytes=2000000"]).await;
         let client = cluster.client().within(Duration::from_secs(30));
         let put =

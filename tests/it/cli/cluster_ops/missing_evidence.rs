@@ -2,7 +2,7 @@
 //!
 //! Each case gives a guard a cluster with one danger. The test then removes each source of evidence
 //! in turn, and also swaps its sender. The guard must still refuse. Where released scripts need it to
-//! go on, it must say what it did not check. `ETCDKIT_SEEDS` tries each loss at more members.
+//! go on, it must say what it did not check.
 
 use std::collections::BTreeSet;
 
@@ -10,7 +10,7 @@ use futures_util::stream::{self, StreamExt};
 
 use super::bench::{Bench, Run};
 use super::scripted_cluster::{Cluster, Loss, State};
-use crate::support::effort::quick_or_long;
+use crate::support::sweep;
 
 /// The ends of the paths that every guard may request.
 const SOURCES: [&str; 6] =
@@ -56,11 +56,10 @@ fn losses(case: &Case, cluster: &Cluster) -> Vec<(u64, &'static str, Loss)> {
     let witness =
         if cluster.suspect > 0 && cluster.runs(cluster.suspect) { cluster.suspect } else { 1 };
     let all = BTreeSet::from([0, 1, witness]);
-    let at = |id| quick_or_long(BTreeSet::from([id]), all.clone());
-    let mut losses = Vec::from_iter(at(witness).into_iter().map(|id| (id, "", Loss::Balanced)));
+    let mut losses = Vec::from_iter(all.iter().map(|id| (*id, "", Loss::Balanced)));
     for source in SOURCES.iter().chain(case.more_sources) {
-        losses.extend(at(0).into_iter().map(|id| (id, *source, Loss::Removed)));
-        losses.extend(at(witness).into_iter().map(|id| (id, *source, Loss::Swapped)));
+        losses.extend(all.iter().map(|id| (*id, *source, Loss::Removed)));
+        losses.extend(all.iter().map(|id| (*id, *source, Loss::Swapped)));
     }
     losses
 }
@@ -76,6 +75,9 @@ async fn check(cases: &[Case]) {
         results.push((!is_found).then(|| format!("{} with all evidence: {run:?}", case.name)));
         cells.extend(losses(case, &cluster).into_iter().map(|loss| (case, cluster.clone(), loss)));
     }
+    let cells = sweep::choose(cells, |(case, _, (id, source, loss))| {
+        [case.name.to_owned(), id.to_string(), (*source).to_owned(), format!("{loss:?}")]
+    });
     let runs = stream::iter(cells).map(|(case, mut cluster, loss)| async move {
         cluster.losses.push(loss);
         let run = bench.run(cluster, case.endpoints, case.command).await;
@@ -368,21 +370,20 @@ async fn doctor() {
 #[tokio::test]
 async fn healthy_cluster_gets_no_warning() {
     let bench = Bench::new();
-    for version in ["3.5.1", "3.6.14"] {
-        for command in [
-            "status",
-            "status --can-stop m1",
-            "status --can-stop m2",
-            "member remove m1 --dry-run",
-            "defrag --cluster --move-leader --dry-run",
-            "snapshot save - >/dev/null",
-        ] {
-            let mut cluster = Cluster::healthy(3);
-            cluster.set_version(version);
-            let run = bench.run(cluster, &[1, 2, 3], command).await;
-            let is_quiet = !run.says("ot checked") && !run.says("may be");
-            assert!(run.code == 0 && is_quiet, "{command} on {version}: {run:?}");
-        }
+    let commands = [
+        "status",
+        "status --can-stop m1",
+        "status --can-stop m2",
+        "member remove m1 --dry-run",
+        "defrag --cluster --move-leader --dry-run",
+        "snapshot save - >/dev/null",
+    ];
+    for (version, command) in sweep::pairs(["3.5.1", "3.6.14"], commands) {
+        let mut cluster = Cluster::healthy(3);
+        cluster.set_version(version);
+        let run = bench.run(cluster, &[1, 2, 3], command).await;
+        let is_quiet = !run.says("ot checked") && !run.says("may be");
+        assert!(run.code == 0 && is_quiet, "{command} on {version}: {run:?}");
     }
 }
 

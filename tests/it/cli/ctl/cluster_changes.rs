@@ -17,6 +17,7 @@ use crate::cli::ctl::harness::command_as;
 use crate::support::fake_server::{Exchange, FakeServer, rejected_watch};
 use crate::support::process::{send_signal, until};
 use crate::support::responses::header;
+use crate::support::sweep;
 
 /// Starts a mirror source with `keys` keys. `size` gives the length of each value. The server
 /// cancels every watch.
@@ -256,7 +257,7 @@ async fn streamed_range_equals_a_single_read_even_after_a_restart() {
             exchange.end(if last { 0 } else { 14 }, "transport is closing");
         })
         .await;
-        for (nth, format) in (1..).zip(["simple", "json", "fields"]) {
+        for (nth, format) in (1..).zip(sweep::last_or_all(["fields", "json", "simple"])) {
             let args = ["get", "k", "--prefix", "-w", format];
             let got = call("ekctl", &fake, &args, "").await;
             assert_eq!((got.code, got.stderr.as_str()), (0, ""), "{streamed:?}");

@@ -12,6 +12,7 @@ use crate::support::bolt_builder::fnv1a;
 use crate::support::ekd::{ekd, rejected, start_ekd};
 use crate::support::files::files;
 use crate::support::process::Server;
+use crate::support::runtime::block_on;
 
 fn digest(path: &Path) -> Vec<u8> {
     Sha256::digest(fs::read(path).unwrap()).to_vec()
@@ -41,9 +42,9 @@ fn database_copied_after_a_defrag_is_not_taken_for_a_snapshot() {
 #[test]
 fn snapshot_is_served_unmodified() {
     let dir = tempfile::tempdir().unwrap();
-    let server = start_ekd(dir.path(), &["--ephemeral"]);
+    let mut server = start_ekd(dir.path(), &["--ephemeral"]);
     for number in 0..50 {
-        server.stdout(&["put", &format!("key{number:02}"), "value"]);
+        block_on(server.put(&format!("key{number:02}"), "value"));
     }
     let saved = dir.path().join("saved.db");
     server.stdout(&["snapshot", "save", saved.to_str().unwrap()]);

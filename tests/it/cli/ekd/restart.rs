@@ -189,7 +189,7 @@ fn restart_equals_stop_and_start() {
     "#
     .to_owned();
     let mut random = fastrand::Rng::with_seed(1);
-    for _ in 0..crate::support::effort::seeds(12) {
+    for _ in 0..crate::support::sweep::seeds(12) {
         let flags = CHANGES[random.usize(..CHANGES.len())];
         let variable = ["", "ETCD_MAX_WALS=2", "ETCD_MAX_WALS=3"][random.usize(..3)];
         let (place, target) = [("", ""), ("sub", "-D ../default.etcd")][random.usize(..2)];

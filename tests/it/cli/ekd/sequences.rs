@@ -12,8 +12,8 @@ use std::fmt::Write as _;
 use std::fs;
 use std::path::Path;
 
-use crate::support::effort::seeds;
 use crate::support::shell::bash;
+use crate::support::sweep::seeds;
 use crate::support::{etcd, sandbox};
 
 /// Each server holds its name in the key `name`. `a` and `b` listen on Unix sockets, so that no

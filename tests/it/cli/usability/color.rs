@@ -3,6 +3,7 @@
 use anstream::adapter::strip_str;
 
 use super::harness::Home;
+use crate::support::sweep;
 
 /// Each command, and a colored part of its output.
 const COMMANDS: &[(&str, &str)] = &[
@@ -35,7 +36,9 @@ fn screen(home: &Home, script: &str) -> String {
 fn color_follows_the_stream_and_keeps_the_text() {
     let home = Home::with_server(&[]);
     home.ok("ekctl put /app/port 9090; ekctl snapshot save a.db; head -c 9000 a.db > cut.db");
-    for (command, part) in COMMANDS {
+    for (command, part) in
+        sweep::choose(COMMANDS, |(command, _)| [command.split(' ').take(1).collect()])
+    {
         let colored = screen(&home, command);
         assert!(colored.contains(part), "{command}: {colored:?}");
         assert_eq!(

@@ -1,6 +1,7 @@
 //! Stored bytes must not control a terminal, whichever command prints them.
 
 use super::harness::Home;
+use crate::support::sweep;
 
 /// `$T` sets the clipboard, rings the bell, returns the cursor and has a C1 control.
 const TEXT: &str = r"T=$'a\e]52;c;aGk=\a\r\xc2\x9b2J-end'";
@@ -111,22 +112,25 @@ fn populated() -> Home {
 fn no_command_sends_stored_control_characters_to_a_terminal() {
     let home = populated();
     let mut problems = Vec::new();
-    for (command, formats) in COMMANDS {
-        for format in formats.split(' ') {
-            let command = command.replace('@', &format!("-w {format}"));
-            let script = format!("{TEXT}\n{FUNCTIONS}\n{command}");
-            // The answer declines each prompt. These two commands run until they are stopped.
-            let screen = if command.contains("elect") || command.contains("lock \"") {
-                home.on_terminal_until(&format!("{TEXT}\nexec {command}"), "-end")
-            } else {
-                home.on_terminal(1000, &script, "n\nn\n")
-            };
-            let is_base64 = format == "json" && command.contains(" get /k/");
-            let has_controls = without_progress(&screen)
-                .contains(|c: char| c.is_control() && !matches!(c, '\n' | '\t') || c == '\u{fffd}');
-            if has_controls || !(screen.contains("-end") || is_base64) {
-                problems.push(format!("{command}: {screen:?}"));
-            }
+    let cells =
+        COMMANDS.iter().flat_map(|(command, formats)| sweep::cells([*command], formats.split(' ')));
+    let cells = sweep::choose(cells, |(command, format)| {
+        [command.split(' ').take(2).collect(), (*format).to_owned()]
+    });
+    for (command, format) in cells {
+        let command = command.replace('@', &format!("-w {format}"));
+        let script = format!("{TEXT}\n{FUNCTIONS}\n{command}");
+        // The answer declines each prompt. These two commands run until they are stopped.
+        let screen = if command.contains("elect") || command.contains("lock \"") {
+            home.on_terminal_until(&format!("{TEXT}\nexec {command}"), "-end")
+        } else {
+            home.on_terminal(1000, &script, "n\nn\n")
+        };
+        let is_base64 = format == "json" && command.contains(" get /k/");
+        let has_controls = without_progress(&screen)
+            .contains(|c: char| c.is_control() && !matches!(c, '\n' | '\t') || c == '\u{fffd}');
+        if has_controls || !(screen.contains("-end") || is_base64) {
+            problems.push(format!("{command}: {screen:?}"));
         }
     }
     assert!(problems.is_empty(), "{}", problems.join("\n"));

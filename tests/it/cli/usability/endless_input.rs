@@ -2,6 +2,7 @@
 
 use crate::support::sandbox::Outcome;
 use crate::support::shell::bash_command;
+use crate::support::sweep;
 
 /// Runs `script` under `ekd run`.
 fn run(script: &str) -> Outcome {
@@ -13,7 +14,7 @@ fn run(script: &str) -> Outcome {
 #[cfg(target_os = "linux")]
 #[test]
 fn endless_input_fails_within_512_mib() {
-    for (line, code, message) in [
+    let cases = [
         ("ekctl put k </dev/zero", 128, "from stdin: the input exceeds 64 MiB"),
         ("ekctl txn </dev/zero", 3, "the input exceeds 64 MiB"),
         ("yes '' | ekctl txn", 3, "the input exceeds 262144 lines"),
@@ -34,7 +35,8 @@ fn endless_input_fails_within_512_mib() {
             "16 MiB",
         ),
         ("ekd run --seed /dev/zero -- true", 1, "invalid text"),
-    ] {
+    ];
+    for (line, code, message) in sweep::choose(cases, |(_, code, _)| [code.to_string()]) {
         // The limit is on data, because the address space also has the unused arenas of threads.
         run(&format!("ulimit -d 524288; {line}")).exits(code).warns(message);
     }
@@ -44,7 +46,7 @@ fn endless_input_fails_within_512_mib() {
 fn stream_without_a_signature_is_refused_before_it_is_stored() {
     const UNKNOWN: &str = "does not look like etcd data";
     const NO_MAP: &str = "cannot be read as a key file: line 1: the file must be a map";
-    for (line, code, message) in [
+    let cases = [
         ("yes | ekutl verify -", 2, UNKNOWN),
         ("yes | gzip | ekutl verify -", 2, UNKNOWN),
         ("seq 400000 | gzip >s.db.gz; ekutl verify s.db.gz", 2, UNKNOWN),
@@ -58,7 +60,10 @@ fn stream_without_a_signature_is_refused_before_it_is_stored() {
         ("yes | ek-dump-db stats -", 1, UNKNOWN),
         ("yes | ek-dump-logs -", 1, UNKNOWN),
         ("yes | ekd run --from /dev/stdin -- true", 1, UNKNOWN),
-    ] {
+    ];
+    for (line, code, message) in
+        sweep::choose(cases, |(_, code, message)| [format!("{code} {message}")])
+    {
         run(&format!("ulimit -f 4096; {line}")).exits(code).warns(message);
     }
 }

@@ -8,6 +8,7 @@ use clap::{Arg, ArgAction, Command};
 
 use super::harness::Home;
 use crate::support::sandbox::Outcome;
+use crate::support::sweep;
 
 /// The flags that select no keys, members or input. Switches and durations need no entry.
 const NOT_SELECTING: &str = "\
@@ -218,17 +219,18 @@ impl Flag {
     }
 }
 
-/// Calls `check` for each flag, and fails with all of its errors.
-fn check_each(flags: &[Flag], mut check: impl FnMut(&Flag, &Home) -> Result<(), String>) {
+/// Calls `check` for the flags, and fails with all of its errors. A sample has each flag's name.
+fn check_each(flags: &[Flag], mut check: impl FnMut(&Flag, &Home) -> Result<(), String>) -> Home {
     let home = Home::with_server(&[]);
     home.ok(SETUP);
     let mut failures = Vec::new();
-    for flag in flags {
+    for flag in sweep::choose(flags, |flag| [flag.name.clone()]) {
         if let Err(error) = check(flag, &home) {
             failures.push(format!("{} --{}: {error}", flag.command, flag.name));
         }
     }
     assert!(flags.len() > 100 && failures.is_empty(), "{}", failures.join("\n"));
+    home
 }
 
 #[test]
@@ -254,13 +256,26 @@ fn both_values_of_a_repeatable_flag_count() {
     let mut flags = selecting_flags();
     // `watch` shares its flags with `get`, and ends here after its first key.
     flags.retain(|flag| flag.is_repeatable && flag.command != "ekctl watch");
+    for flag in &flags {
+        assert!(
+            ARGUMENTS.iter().any(|it| it.0 == flag.command),
+            "{} needs ARGUMENTS",
+            flag.command
+        );
+    }
     let mut proven = HashSet::new();
-    check_each(&flags, |flag, home| {
+    let home = check_each(&flags, |flag, home| {
         if flag.check_both_values_count(home)? {
             proven.insert(flag.name.clone());
         }
         Ok(())
     });
+    // In the sampled command, a flag's two values can have the same result.
+    for flag in &flags {
+        if !proven.contains(&flag.name) && flag.check_both_values_count(&home).unwrap() {
+            proven.insert(flag.name.clone());
+        }
+    }
     assert_eq!(proven, VALUES.iter().map(|(name, _)| (*name).to_owned()).collect());
 }
 

@@ -4,7 +4,7 @@
 use serde_json::Value;
 
 use super::harness::Home;
-use super::walk::{Case, FUNCTIONS, walk};
+use super::walk::{Case, FUNCTIONS, Walk, walk};
 
 /// The formats that a command with JSON can lack. The two Kubernetes formats come together.
 const OPTIONAL: [&str; 7] = ["fields", "protobuf", "simple", "table", "yaml", "raw", "k8s-json"];
@@ -53,29 +53,41 @@ fn check_unlisted(home: &Home, case: &Case, script: &str, format: &str) -> Optio
     (!is_right).then(|| format!("{line}: {got:?}"))
 }
 
-fn check(home: &Home, case: &Case) -> Vec<String> {
+fn is_listed(case: &Case, format: &str) -> bool {
+    case.formats.iter().any(|each| each == format)
+}
+
+fn formats_to_try(case: &Case) -> Vec<&str> {
     let Case { name, formats, script } = case;
-    let Some(script) = script else {
-        let help = home.ok(&format!("{FUNCTIONS}{name} -h"));
-        return Vec::from_iter(help.contains('\x1b').then(|| format!("{name} -h: {help:?}")));
-    };
-    let is_listed = |format: &str| formats.iter().any(|each| each == format);
-    if !is_listed("ndjson") {
-        return vec![format!("{name}: declare ndjson, or add it to WITHOUT_DATA")];
+    if script.is_none() {
+        return vec!["help"];
     }
-    let mut problems: Vec<_> =
-        formats.iter().filter_map(|format| check_listed(home, case, script, format)).collect();
+    assert!(is_listed(case, "ndjson"), "{name}: declare ndjson, or add it to WITHOUT_DATA");
+    let mut formats = Vec::from_iter(formats.iter().map(String::as_str));
     // A command without JSON ignores other formats, and a dump tool has one list for all commands.
-    if is_listed("json") && !name.starts_with("ek-dump") {
-        let unlisted = OPTIONAL.into_iter().filter(|format| !is_listed(format));
-        problems.extend(unlisted.filter_map(|format| check_unlisted(home, case, script, format)));
+    if is_listed(case, "json") && !name.starts_with("ek-dump") {
+        formats.extend(OPTIONAL.into_iter().filter(|format| !is_listed(case, format)));
     }
-    problems
+    formats
+}
+
+fn check_help(home: &Home, name: &str) -> Option<String> {
+    let help = home.ok(&format!("{FUNCTIONS}{name} -h"));
+    help.contains('\x1b').then(|| format!("{name} -h: {help:?}"))
+}
+
+fn check(home: &Home, case: &Case, format: &str) -> Vec<String> {
+    Vec::from_iter(match &case.script {
+        None => check_help(home, &case.name),
+        Some(script) if is_listed(case, format) => check_listed(home, case, script, format),
+        Some(script) => check_unlisted(home, case, script, format),
+    })
 }
 
 #[test]
 fn every_command_accepts_exactly_its_listed_formats() {
-    let problems = walk("", check);
+    let kind = |case: &Case, format: &str| format!("{format} {}", is_listed(case, format));
+    let problems = walk(Walk { setup: "", formats: formats_to_try, kind, check });
     assert!(problems.is_empty(), "{}", problems.join("\n"));
 }
 

@@ -1,26 +1,36 @@
 //! The help of every command fits a terminal of 80 columns.
 
 use super::harness::Home;
+use crate::support::sweep;
 
 #[test]
 fn every_help_page_fits_the_screen() {
     let home = Home::new();
     let tools = etcdkit::testing::cmd::definitions();
     let mut pending: Vec<_> = tools.iter().map(|it| (it.get_name().to_owned(), it)).collect();
-    let mut faults = Vec::new();
+    let mut names = Vec::new();
     while let Some((name, command)) = pending.pop() {
         pending
             .extend(command.get_subcommands().map(|it| (format!("{name} {}", it.get_name()), it)));
-        // The page of a tool lists all its commands.
-        let short_limit = if name.contains(' ') { 40 } else { 100 };
-        for (flag, max_lines) in [("-h", short_limit), ("--help", usize::MAX)] {
-            let page = home.on_terminal(80, &format!("NO_COLOR=1 {name} {flag}"), "");
-            let is_wide = page.lines().any(|line| line.chars().count() > 80);
-            let height = page.lines().count();
-            let shows_boolean = page.contains("[=");
-            if is_wide || shows_boolean || height > max_lines || !page.contains("Usage:") {
-                faults.push(format!("{name} {flag} has {height} lines:\n{page}"));
-            }
+        names.push(name);
+    }
+    let pages = sweep::choose(sweep::cells(names, ["-h", "--help"]), |(name, flag)| {
+        [format!("{:?} {} {flag}", name.split(' ').next(), name.split(' ').count())]
+    });
+    let mut faults = Vec::new();
+    for (name, flag) in pages {
+        let max_lines = match flag {
+            "--help" => usize::MAX,
+            _ if name.contains(' ') => 40,
+            // The page of a tool lists all its commands.
+            _ => 100,
+        };
+        let page = home.on_terminal(80, &format!("NO_COLOR=1 {name} {flag}"), "");
+        let is_wide = page.lines().any(|line| line.chars().count() > 80);
+        let height = page.lines().count();
+        let shows_boolean = page.contains("[=");
+        if is_wide || shows_boolean || height > max_lines || !page.contains("Usage:") {
+            faults.push(format!("{name} {flag} has {height} lines:\n{page}"));
         }
     }
     assert!(faults.is_empty(), "{}", faults.join("\n"));

@@ -4,6 +4,7 @@ use serde_json::json;
 
 use super::harness::Home;
 use crate::support::assertions::assert_has;
+use crate::support::sweep;
 
 #[test]
 fn tls_key_is_not_taken_for_a_selection() {
@@ -30,14 +31,16 @@ fn printed_revert_undoes_only_the_deletion() {
     let keys = || home.ok("ekctl get '' --prefix");
     home.ok(r#"for key in "/a b'/"{1,2,3} $'/bin\xff\n' /registry/pods/shop/web; do ekctl put "$key" v; done"#);
     let before = keys();
-    for selection in [
+    let selections = [
         r#"--prefix "/a b'/""#,
         r#"--range "/a b'/1" "/a b'/3""#,
         r"--prefix $'/bin\xff'",
         "--from-key /app",
         "--prefix /a --match '[12]$'",
         "--namespace shop",
-    ] {
+    ];
+    for selection in sweep::choose(selections, |selection| [selection.split(' ').take(1).collect()])
+    {
         let screen = home.on_terminal(80, &format!("ekctl del -y {selection}"), "");
         let revert =
             screen.lines().find(|line| line.starts_with("  ekctl revert ")).expect(&screen);

@@ -7,7 +7,7 @@ use std::collections::BTreeSet;
 use base64::prelude::{BASE64_STANDARD, Engine as _};
 
 use super::harness::Home;
-use super::walk::{Case, FUNCTIONS, find_script, walk};
+use super::walk::{Case, FUNCTIONS, Walk, find_script, walk};
 use crate::support::process::start_command;
 use crate::support::sandbox;
 
@@ -39,6 +39,7 @@ ekctl user add $ETCDCTL_USER; ekctl auth enable
 ekctl context add p --store-password --endpoints $ETCDCTL_ENDPOINTS --user $ETCDCTL_USER
 ekctl context add t --store-password --endpoints $ETCDCTL_ENDPOINTS --auth-jwt-token planted-token
 ekctl backup run backup --once
+ekctl snapshot save - | ekutl snapshot restore - --data-dir fragmented
 mkdir -p etcd/member/{wal,snap}
 cp "$FIXTURES/wal/3.4.23-auth.wal" etcd/member/wal/0000000000000000-0000000000000000.wal
 "#;
@@ -83,7 +84,7 @@ const SCRIPTS: &[(&str, &str)] = &[
     ("ekutl status", "@ live"),
     ("ekutl snapshot list", "mkdir -p all; ln -sf ../a.db all; @ all"),
     ("ekutl snapshot restore", "@ a.db --data-dir restored"),
-    ("ekutl defrag", "@ --data-dir restored"),
+    ("ekutl defrag", "@ --data-dir fragmented"),
     ("ekctl context add", "@ n --endpoints $ETCDCTL_ENDPOINTS"),
     ("ekctl context use", "@ p"),
     ("ekctl auth enable", "@"),
@@ -116,11 +117,36 @@ fn shows(output: &str, secret: &str) -> bool {
     forms.filter(|it| it.len() > 6).any(|it| output.contains(&it))
 }
 
-/// Returns a line with the command, the format and the kind for each secret that is shown.
-fn find_secrets(home: &Home, case: &Case) -> Vec<String> {
-    let Some(script) = find_script(SCRIPTS, &case.name).or(case.script.clone()) else {
+/// Published outputs, which prove that the search finds a secret.
+const CONTROLS: [&str; 4] = [
+    "ekctl get|json|Secrets",
+    "ekctl export|simple|Secrets",
+    "ekctl member list|simple|URL logins",
+    "ek-dump-logs|json|Secrets",
+];
+
+fn script_of(case: &Case) -> Option<String> {
+    find_script(SCRIPTS, &case.name).or(case.script.clone())
+}
+
+fn formats_to_try(case: &Case) -> Vec<&str> {
+    if script_of(case).is_none() {
         return Vec::new();
-    };
+    }
+    if case.formats.is_empty() {
+        return vec!["simple"];
+    }
+    case.formats.iter().map(String::as_str).collect()
+}
+
+/// Each control is a kind of its own, so that a sample has it.
+fn kind(case: &Case, format: &str) -> String {
+    let cell = format!("{}|{format}|", case.name);
+    if CONTROLS.iter().any(|it| it.starts_with(&cell)) { cell } else { format.to_owned() }
+}
+
+/// Returns a line with the command, the format and the kind for each secret that is shown.
+fn find_secrets(home: &Home, case: &Case, format: &str) -> Vec<String> {
     let planted = [
         ("Secrets", SECRET),
         ("passwords", PASSWORD),
@@ -130,21 +156,17 @@ fn find_secrets(home: &Home, case: &Case) -> Vec<String> {
         ("URL logins", URL_LOGIN),
     ];
     let mut found = Vec::new();
-    let text_only = case.formats.is_empty().then_some("simple");
-    for format in case.formats.iter().map(String::as_str).chain(text_only) {
-        let line = case.line(&script, format);
-        let got = home.run(&format!("{FUNCTIONS}{PRELUDE}{}", with_new_files(&line)));
-        // A single member rejects the first two, and the third refuses to print a Secret.
-        let may_fail = ["downgrade", "member promote", "k8s manifests"]
-            .iter()
-            .any(|it| case.name.contains(it));
-        // Exit code 1 without an error is a finding or a difference.
-        if !may_fail && got.code != 0 && (got.code != 1 || got.stdout.contains("Error: ")) {
-            found.push(format!("{}|{format}|{got:?}", case.name));
-        }
-        let shown = planted.iter().filter(|(_, secret)| shows(&got.stdout, secret));
-        found.extend(shown.map(|(kind, _)| format!("{}|{format}|{kind}", case.name)));
+    let line = case.line(&script_of(case).unwrap(), format);
+    let got = home.run(&format!("{FUNCTIONS}{PRELUDE}{}", with_new_files(&line)));
+    // A single member rejects the first two, and the third refuses to print a Secret.
+    let may_fail =
+        ["downgrade", "member promote", "k8s manifests"].iter().any(|it| case.name.contains(it));
+    // Exit code 1 without an error is a finding or a difference.
+    if !may_fail && got.code != 0 && (got.code != 1 || got.stdout.contains("Error: ")) {
+        found.push(format!("{}|{format}|{got:?}", case.name));
     }
+    let shown = planted.iter().filter(|(_, secret)| shows(&got.stdout, secret));
+    found.extend(shown.map(|(kind, _)| format!("{}|{format}|{kind}", case.name)));
     found
 }
 
@@ -164,15 +186,12 @@ fn is_published(finding: &str) -> bool {
 
 #[test]
 fn only_the_published_outputs_show_a_secret() {
-    let found = BTreeSet::from_iter(walk(&format!("{PRELUDE}{SETUP}"), find_secrets));
+    let setup = &format!("{PRELUDE}{SETUP}");
+    let found = walk(Walk { setup, formats: formats_to_try, kind, check: find_secrets });
+    let found = BTreeSet::from_iter(found);
     let leaks: Vec<_> = found.iter().filter(|finding| !is_published(finding)).collect();
     assert!(leaks.is_empty(), "{leaks:#?}");
-    for control in [
-        "ekctl get|json|Secrets",
-        "ekctl export|simple|Secrets",
-        "ekctl member list|simple|URL logins",
-        "ek-dump-logs|json|Secrets",
-    ] {
+    for control in CONTROLS {
         assert!(found.contains(control), "the search missed {control}");
     }
 }

@@ -9,6 +9,7 @@ use clap::Command;
 use super::harness::Home;
 use crate::support::process::{Server, free_ports};
 use crate::support::sandbox::{self, EKD};
+use crate::support::sweep;
 use crate::support::terminal::terminal;
 
 /// The commands that use no cluster.
@@ -124,6 +125,7 @@ fn no_command_gives_up_early() {
         etcdkit::testing::cmd::definitions().into_iter().find(|tool| tool.get_name() == "ekctl");
     let mut all = lines("", &tool.unwrap());
     all.extend(["lock ls", "defrag --cluster", "get k --member m0"].map(String::from));
+    let all = sweep::choose(all, |line| [line.split_whitespace().take(1).collect()]);
     let mut running = Running::start(&home, 1, with_and_without_login(all));
     std::thread::sleep(OUTAGE);
     running.check(&home, |child| child.try_wait().unwrap().is_some());

@@ -3,6 +3,7 @@
 use clap::Command;
 
 use super::harness::Home;
+use crate::support::sweep;
 
 /// Scripts for the commands that need more than their usage line says. `@` is the command with its
 /// `-w` flag, and `$F` is the format.
@@ -221,9 +222,18 @@ fn cases(name: &str, command: &Command) -> Vec<Case> {
     variant.into_iter().chain([case(name.to_owned(), usual)]).collect()
 }
 
-/// Calls `check` for every case, and returns the results. Each tool gets a server of its own, on
-/// which the script `setup` has run.
-pub(super) fn walk(setup: &str, check: fn(&Home, &Case) -> Vec<String>) -> Vec<String> {
+/// A sweep over the cases and their formats.
+pub(super) struct Walk<'a> {
+    /// The script that prepares the server of each tool.
+    pub(super) setup: &'a str,
+    pub(super) formats: fn(&Case) -> Vec<&str>,
+    /// A sample has each of these kinds, and a case of each top-level command.
+    pub(super) kind: fn(&Case, &str) -> String,
+    pub(super) check: fn(&Home, &Case, &str) -> Vec<String>,
+}
+
+/// Returns the results of all checks.
+pub(super) fn walk(Walk { setup, formats, kind, check }: Walk<'_>) -> Vec<String> {
     let walk_tool = |tool: &Command| -> Vec<String> {
         let home = Home::with_server(&[]);
         home.ok(&format!(
@@ -231,7 +241,12 @@ pub(super) fn walk(setup: &str, check: fn(&Home, &Case) -> Vec<String>) -> Vec<S
              ekctl snapshot save a.db; ekctl user add x:pw; ekctl role add x
              ekctl context add x --endpoints $ETCDCTL_ENDPOINTS"
         ));
-        cases(tool.get_name(), tool).iter().flat_map(|case| check(&home, case)).collect()
+        let cases = cases(tool.get_name(), tool);
+        let cells = cases.iter().flat_map(|case| sweep::cells([case], formats(case)));
+        let cells = sweep::choose(cells, |(case, format)| {
+            [case.name.split(' ').take(2).collect(), kind(case, format)]
+        });
+        cells.into_iter().flat_map(|(case, format)| check(&home, case, format)).collect()
     };
     // The commands of `ekd` start servers, or need a cluster of real etcd.
     let tools =

@@ -6,6 +6,7 @@ use base64::prelude::{BASE64_STANDARD, Engine as _};
 use serde_json::Value;
 
 use super::harness::Home;
+use crate::support::sweep;
 
 const MISSING: &str = "is missing or null";
 /// Stands for the advice to quote the value. Only a transaction shows more than its first character.
@@ -59,8 +60,10 @@ fn json(output: &str) -> Value {
 fn run_traps(Format { files, script, text }: &Format) {
     let home = Home::with_server(&[]);
     fs::create_dir(home.path("ekctl")).unwrap();
-    for (file, (typed, expected)) in files.iter().flat_map(|it| TRAPS.iter().map(move |t| (it, t)))
-    {
+    let cells = sweep::choose(sweep::cells(files, TRAPS), |(file, (_, expected))| {
+        [format!("{file} {:?}", expected.err())]
+    });
+    for (file, (typed, expected)) in cells {
         let file = file.replace("VALUE", typed);
         fs::write(home.path("f"), &file).unwrap();
         let got = home.run(script);

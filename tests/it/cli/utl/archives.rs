@@ -1,5 +1,6 @@
 //! Compressed, archived and piped input.
 
+use std::collections::HashMap;
 use std::fs;
 use std::io::{Cursor, Write};
 use std::os::unix::fs::MetadataExt;
@@ -13,6 +14,7 @@ use super::sandbox::{FIRST_SEGMENT, OfflineSandbox, SNAPSHOT};
 use crate::support::fixtures::{fixture, read_fixture};
 use crate::support::process::send_signal;
 use crate::support::sandbox::Outcome;
+use crate::support::sweep;
 
 type Files = Vec<(String, Vec<u8>)>;
 
@@ -30,8 +32,7 @@ const DATABASE_COMMANDS: &[&str] = &[
     "ek-dump-db hash input",
     "ek-dump-db check input",
     "ek-dump-db pages input",
-    "ekutl snapshot restore input --data-dir restored",
-    "ekutl hashkv restored",
+    "ekutl snapshot restore input --data-dir restored && ekutl hashkv restored",
 ];
 const DIRECTORY_COMMANDS: &[&str] = &[
     "ekutl members input",
@@ -122,13 +123,14 @@ fn member_at(prefix: &str) -> Files {
 
 fn assert_same_results(fixture: &str, commands: &[&str], packagings: &[(&str, Vec<u8>)]) {
     let plain = OfflineSandbox::with_input(fixture);
-    let expected: Vec<_> = commands.iter().map(|line| plain.succeeds(line)).collect();
+    let cells = sweep::pairs(packagings.iter().map(|it| it.0), commands.iter().copied());
+    let expected: HashMap<_, _> = commands.iter().map(|it| (*it, plain.succeeds(it))).collect();
     let hash = plain.succeeds("ekutl hashkv input").stdout;
     for (packaging, bytes) in packagings {
         let packed = OfflineSandbox::new();
         packed.write("input", bytes);
-        for (line, expected) in commands.iter().zip(&expected) {
-            assert_eq!(&packed.run(line), expected, "{packaging}: {line}");
+        for (_, line) in cells.iter().filter(|cell| cell.0 == *packaging) {
+            assert_eq!(packed.run(line), expected[line], "{packaging}: {line}");
         }
         assert_eq!(packed.succeeds("ekutl hashkv - <input").stdout, hash, "{packaging}");
     }
@@ -287,7 +289,7 @@ fn reports_of_damage_contain_no_temporary_path() {
             "ekutl salvage input --out out",
             "ek-dump-logs input",
         ] {
-            for line in [line, &format!("{line} -w json")] {
+            for line in sweep::last_or_all([&format!("{line} -w json"), line]) {
                 let output = sandbox.command(line).env("TMPDIR", &temporary).output().unwrap();
                 let Outcome { stdout, stderr, code } = output.into();
                 let text = stdout + &stderr;

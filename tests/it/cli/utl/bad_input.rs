@@ -8,6 +8,7 @@ use std::os::unix::process::CommandExt as _;
 use super::sandbox::OfflineSandbox;
 use crate::support::fixtures::fixture;
 use crate::support::sandbox::{self, Outcome};
+use crate::support::sweep;
 
 const SEGMENT: &str = "0000000000000000-0000000000000000.wal";
 const SNAP: &str = "0000000000000002-00000000000002ca.snap";
@@ -457,7 +458,7 @@ fn special_files_fail_every_command_cleanly() {
         "data/member/snap",
         "data/member/snap/db/x",
     ];
-    for command in [
+    let commands = [
         "ekutl verify PATH",
         "ekutl verify --as db PATH",
         "ekutl verify --as snapshot PATH",
@@ -483,14 +484,13 @@ fn special_files_fail_every_command_cleanly() {
         "etcd-dump-db hash PATH",
         "bbolt check PATH",
         "etcd-dump-logs PATH",
-    ] {
-        for path in paths {
-            let outcome = work.run(&command.replace("PATH", path));
-            let line = format!("{command} {path}: {outcome:?}");
-            // An empty WAL directory is not an error, as in the upstream tool.
-            assert!(outcome.code > 0 || command.contains("--wal-dir"), "{line}");
-            assert!(outcome.code != 101 && !outcome.stderr.contains("panicked"), "{line}");
-            assert!(!(outcome.stderr.is_empty() && outcome.stdout.is_empty()), "{line}");
-        }
+    ];
+    for (command, path) in sweep::pairs(commands, paths) {
+        let outcome = work.run(&command.replace("PATH", path));
+        let line = format!("{command} {path}: {outcome:?}");
+        // An empty WAL directory is not an error, as in the upstream tool.
+        assert!(outcome.code > 0 || command.contains("--wal-dir"), "{line}");
+        assert!(outcome.code != 101 && !outcome.stderr.contains("panicked"), "{line}");
+        assert!(!(outcome.stderr.is_empty() && outcome.stdout.is_empty()), "{line}");
     }
 }

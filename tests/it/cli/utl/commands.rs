@@ -6,6 +6,7 @@ use std::path::{Path, PathBuf};
 use crate::support::files::copy_dir;
 use crate::support::fixtures;
 use crate::support::sandbox::{self, Outcome};
+use crate::support::sweep;
 
 /// Runs the program under the name `name`. Returns stdout, stderr and the exit code.
 fn run_as(name: &str, args: &[&str]) -> (String, String, i32) {
@@ -210,7 +211,7 @@ fn damaged_page_is_named_and_the_file_is_unchanged() {
 #[test]
 fn flipped_bytes_do_not_panic() {
     let dir = tempfile::tempdir().unwrap();
-    for at in (0..40992).step_by(1021) {
+    for at in sweep::choose((0..40992).step_by(1021), |at| [(at / 4096).to_string()]) {
         let path = patched(dir.path(), &compacted(), |bytes| bytes[at] ^= 0xff);
         let path = path.display().to_string();
         for args in [&["snapshot", "status"][..], &["hashkv"]] {

@@ -14,6 +14,7 @@ use crate::support::assertions::assert_has;
 use crate::support::database::set;
 use crate::support::files::{files, open_wal};
 use crate::support::shell::bash;
+use crate::support::sweep;
 
 const RESTORE: &str = "ekutl snapshot restore data --data-dir new";
 const DB: &str = "data/member/snap/db";
@@ -39,14 +40,15 @@ fn damaged_directory_is_refused_on_every_route_and_salvage_recovers_it() {
     let sandbox = with_changed_value();
     bash(&sandbox.path(""), "ekd run --data-dir old -- true; tar czf data.tgz data");
     let before = files(&sandbox.path("old"));
-    for line in [
+    let lines = [
         RESTORE,
         "ekutl snapshot restore data.tgz --data-dir new",
         "ekutl snapshot restore data --in-place --data-dir old",
         "ekutl snapshot restore data --member a=http://a:2380 --out new",
         "ekd run --from data -- true",
         "ekd run --from data.tgz -- true",
-    ] {
+    ];
+    for line in sweep::choose(lines, |line| [line.split(' ').take(2).collect()]) {
         let outcome = sandbox.run(line);
         assert!(outcome.code != 0 && outcome.stderr.contains("is damaged"), "{line}: {outcome:?}");
         assert!(!sandbox.path("new").exists() && files(&sandbox.path("old")) == before);

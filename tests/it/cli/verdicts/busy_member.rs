@@ -11,8 +11,8 @@ use rustix::process::Signal;
 use tokio::runtime::Runtime;
 
 use super::restores::{Answer, Route, doubts_keys};
-use crate::support::effort::seeds;
 use crate::support::process::Server;
+use crate::support::sweep::seeds;
 use crate::support::{etcd, requests};
 
 const KEYS: usize = 300;

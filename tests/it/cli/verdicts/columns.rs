@@ -1,6 +1,7 @@
 //! The commands of the matrix.
 
 use std::path::Path;
+use std::sync::LazyLock;
 
 use clap::Command;
 
@@ -146,18 +147,31 @@ impl Column {
         self.reads != Database
     }
 
-    /// Runs the command on `input`, under one name for every input. Returns `None` if the command
-    /// needs a WAL, and the input is a file or has its WAL where the command cannot look.
-    pub(super) fn run(&self, input: &Path) -> Option<Outcome> {
-        if input.is_file() && !matches!(self.reads, Database | Everything) {
-            return None;
+    pub(super) fn tool(&self) -> &'static str {
+        self.line.split(' ').next().unwrap()
+    }
+
+    /// Returns `false` if the command needs a WAL, and the input is a file or has its WAL where the
+    /// command cannot look.
+    pub(super) fn applies_to(&self, input: &Path) -> bool {
+        if input.is_file() {
+            return matches!(self.reads, Database | Everything);
         }
+        !self.reads_wal() || !self.needs_wal_flag(input) || self.wal_flag().is_some()
+    }
+
+    fn needs_wal_flag(&self, input: &Path) -> bool {
+        let is_separate = super::rows::separate_wal(input).is_some();
+        is_separate && !self.line.contains("@wal") && self.reads != Segments
+    }
+
+    /// Runs the command on `input`, under one name for every input.
+    pub(super) fn run(&self, input: &Path) -> Outcome {
         let dir = tempfile::tempdir().unwrap();
         std::os::unix::fs::symlink(input, dir.path().join("input")).unwrap();
-        let mut words = self.line.split(' ');
-        let mut command = sandbox::tool(dir.path(), words.next().unwrap());
+        let mut command = sandbox::tool(dir.path(), self.tool());
         let is_separate = super::rows::separate_wal(input).is_some();
-        for word in words {
+        for word in self.line.split(' ').skip(1) {
             match word {
                 "@wal" if is_separate => command.arg("input/log"),
                 "@" => command.arg("input"),
@@ -166,14 +180,12 @@ impl Column {
                 word => command.arg(word),
             };
         }
-        if is_separate && !self.line.contains("@wal") && self.reads != Segments {
-            match self.wal_flag() {
-                Some(flag) => _ = command.args([flag, "input/log"]),
-                None if self.reads_wal() => return None,
-                None => {}
-            }
+        if self.needs_wal_flag(input)
+            && let Some(flag) = self.wal_flag()
+        {
+            command.args([flag, "input/log"]);
         }
-        Some(command.output().unwrap().into())
+        command.output().unwrap().into()
     }
 
     /// Returns the flag with which the command reads a separate WAL.
@@ -182,10 +194,10 @@ impl Column {
         if self.line.ends_with("@ @") {
             return None;
         }
-        let tools = etcdkit::testing::cmd::definitions();
+        static TOOLS: LazyLock<Vec<Command>> = LazyLock::new(etcdkit::testing::cmd::definitions);
         let mut words = self.line.split(' ');
         let name = words.next()?;
-        let mut command = tools.iter().find(|tool| tool.get_name() == name)?;
+        let mut command = TOOLS.iter().find(|tool| tool.get_name() == name)?;
         while let Some(child) = words.next().and_then(|word| command.find_subcommand(word)) {
             command = child;
         }

@@ -9,6 +9,7 @@ use crate::support::files::{copy_dir, edit_file};
 use crate::support::fixtures::{copy_data_dir, fixture, read_fixture};
 use crate::support::sandbox::{self, Outcome};
 use crate::support::shell::bash;
+use crate::support::sweep;
 
 /// Runs a command line in `dir`.
 fn run(dir: &Path, line: &str) -> Outcome {
@@ -114,7 +115,9 @@ fn database_that_lacks_only_free_pages_is_restored() {
 #[test]
 fn restore_names_force_only_if_it_helps() {
     let dir = tempfile::tempdir().unwrap();
-    for row in rows::damaged(dir.path()).iter().filter(|row| row.name.starts_with("db-")) {
+    let mut rows = rows::damaged(dir.path());
+    rows.retain(|row| row.name.starts_with("db-"));
+    for row in &sweep::choose(rows, |row| [format!("{:?} {:?}", row.harm, row.etcd)]) {
         let restore = "ekutl snapshot restore . --data-dir new";
         if run(&row.input, restore).stderr.contains("add --force") {
             let forced = run(&row.input, &format!("{restore} --force"));

@@ -2,11 +2,13 @@
 //!
 //! The keys must be those of the member, or the command must refuse or warn.
 
+use std::collections::HashMap;
 use std::fs;
 use std::path::Path;
 
 use super::rows::{self, Etcd, Harm, Row};
 use crate::support::sandbox::{self, Outcome};
+use crate::support::sweep;
 
 /// The ways in which a backup becomes the data of a server.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -98,19 +100,19 @@ fn broken_rule(row: &Row, expected: &str, answer: &Answer) -> Option<&'static st
 }
 
 fn check(rows: &[Row]) {
+    let mut cells = sweep::cells(rows, Route::BOTH);
+    // `--from` has no flag for a separate WAL.
+    cells.retain(|(row, route)| *route != Route::Serve || rows::separate_wal(&row.input).is_none());
+    let cells =
+        sweep::choose(cells, |(row, route)| [format!("{:?} {:?} {route:?}", row.harm, row.etcd)]);
     let mut wrong = Vec::new();
-    for row in rows {
-        let expected = expected_keys(row);
-        for route in Route::BOTH {
-            // `--from` has no flag for a separate WAL.
-            if route == Route::Serve && rows::separate_wal(&row.input).is_some() {
-                continue;
-            }
-            let answer = route.run(&row.input);
-            let rule = broken_rule(row, &expected, &answer);
-            let (Answer::Refusal(stderr) | Answer::Keys { stderr, .. }) = &answer;
-            wrong.extend(rule.map(|rule| format!("{} | {route:?}: {rule}: {stderr:?}", row.name)));
-        }
+    let mut of_source = HashMap::new();
+    for (row, route) in cells {
+        let expected = of_source.entry(&row.source).or_insert_with(|| expected_keys(row));
+        let answer = route.run(&row.input);
+        let rule = broken_rule(row, expected, &answer);
+        let (Answer::Refusal(stderr) | Answer::Keys { stderr, .. }) = &answer;
+        wrong.extend(rule.map(|rule| format!("{} | {route:?}: {rule}: {stderr:?}", row.name)));
     }
     assert!(wrong.is_empty(), "{} in {} rows:\n{}", wrong.len(), rows.len(), wrong.join("\n"));
 }

@@ -13,19 +13,20 @@ use serde_json::Value;
 
 use super::rows;
 use crate::support::database::set;
-use crate::support::effort::quick_or_long;
 use crate::support::etcd;
 use crate::support::files::{copy_dir, edit_file};
 use crate::support::fixtures::{fixture, read_fixture};
 use crate::support::process::Server;
 use crate::support::sandbox::{self, Outcome};
+use crate::support::sweep;
 use crate::support::wal_records::{Record, RewrittenWal, SEGMENT, encode};
 
 const RECORDING: &str = "damaged/starts.tsv";
 const DB: &str = "member/snap/db";
 
 /// Returns the inputs by name. Each is a snapshot, or the directory of a cluster's only member.
-fn inputs(dir: &Path) -> BTreeMap<String, PathBuf> {
+/// An input that is not needed can be missing.
+fn inputs(dir: &Path, is_needed: impl Fn(&str) -> bool) -> BTreeMap<String, PathBuf> {
     let [damaged, segments, metas] = ["damaged", "segments", "metas"].map(|name| dir.join(name));
     let mut rows = rows::damaged(&damaged);
     rows.extend(rows::segments(&segments).into_iter().chain(rows::meta_pages(&metas)));
@@ -40,6 +41,9 @@ fn inputs(dir: &Path) -> BTreeMap<String, PathBuf> {
     });
     let of_3_6: Vec<_> = of_3_6.map(|(name, input)| (name.clone(), input.clone())).collect();
     let mut add = |name: String, source: &Path, change: &dyn Fn(&Path)| {
+        if !is_needed(&name) {
+            return;
+        }
         let input = dir.join(&name);
         copy_dir(&source.join("member"), &input.join("member"));
         change(&input);
@@ -107,34 +111,32 @@ fn predict(input: &Path, release: &str) -> String {
 
 #[test]
 fn prediction_never_contradicts_a_release() {
-    let dir = tempfile::tempdir().unwrap();
-    let inputs = inputs(dir.path());
     let recording = String::from_utf8(read_fixture(RECORDING)).unwrap();
     let mut lines = recording.lines().map(|line| Vec::from_iter(line.split('\t')));
     let releases = lines.next().unwrap();
-    // The quick run takes the newest 3.5 and 3.7.
-    let is_selected =
-        |release: &str| quick_or_long([releases[3], releases[5]].contains(&release), true);
-    let (mut wrong, mut cells) = (Vec::new(), 0);
+    let mut cells = Vec::new();
     for line in lines {
-        let name = line[0];
-        for (release, recorded) in releases.iter().zip(&line).skip(1) {
-            if !is_selected(release) {
-                continue;
-            }
-            cells += 1;
-            let predicted = predict(&inputs[name], release);
-            let is_right = match predicted.as_str() {
-                "unknown" => recorded.ends_with('?'),
-                outcome => outcome == recorded.trim_end_matches('?'),
-            };
-            if !is_right {
-                wrong.push(format!("{name} on {release}: predicted {predicted}, found {recorded}"));
-            }
+        let outcomes = releases.iter().zip(&line).skip(1);
+        cells.extend(outcomes.map(|(release, recorded)| (line[0], *release, *recorded)));
+    }
+    // The first word of a name is the damaged file or the source of the input.
+    let cells = sweep::choose(cells, |(name, release, recorded)| {
+        [format!("{} {recorded}", name.split('-').next().unwrap()), format!("{release} {recorded}")]
+    });
+    let dir = tempfile::tempdir().unwrap();
+    let inputs = inputs(dir.path(), |name| cells.iter().any(|cell| cell.0 == name));
+    let mut wrong = Vec::new();
+    for (name, release, recorded) in &cells {
+        let predicted = predict(&inputs[*name], release);
+        let is_right = match predicted.as_str() {
+            "unknown" => recorded.ends_with('?'),
+            outcome => outcome == recorded.trim_end_matches('?'),
+        };
+        if !is_right {
+            wrong.push(format!("{name} on {release}: predicted {predicted}, found {recorded}"));
         }
     }
-    assert!(cells > 0);
-    assert!(wrong.is_empty(), "{} of {cells} cells:\n{}", wrong.len(), wrong.join("\n"));
+    assert!(wrong.is_empty(), "{} of {} cells:\n{}", wrong.len(), cells.len(), wrong.join("\n"));
 }
 
 /// Runs etcd on a copy of `input`, and returns what it does:
@@ -172,7 +174,7 @@ fn start(etcd: &Path, input: &Path) -> &'static str {
 #[ignore = "needs etcd 3.4 to 3.7, and waits for the servers that hang"]
 fn manual_releases_start_as_recorded() {
     let dir = tempfile::tempdir().unwrap();
-    let inputs = inputs(dir.path());
+    let inputs = inputs(dir.path(), |_| true);
     let versions = ["3.4", "3.5.1", "3.5", "3.6", "3.7"];
     let column = |version: &str| {
         let etcd = etcd::binary(version, "etcd");

@@ -1,6 +1,7 @@
 //! Crashes during auth changes. A restart must find a prefix of the requests that includes every
 //! acknowledged one, and must repeat each permission decision.
 
+use crate::support::sweep;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Instant;
@@ -161,7 +162,7 @@ fn run(
 
 #[test]
 fn acknowledged_auth_changes_survive_and_denied_writes_stay_denied() {
-    each_seed(0..40, |seed| {
+    each_seed(0..sweep::seeds(40), |seed| {
         let release = [Release::V3_7, Release::V3_6, Release::V3_5][(seed % 3) as usize];
         let (mut machine, mut random) = (Simulator::new(seed), Random::new(seed));
         let mut possible = vec![Model { auth_revision: 1, key_revision: 1, ..Model::default() }];

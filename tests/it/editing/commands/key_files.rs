@@ -3,6 +3,7 @@
 use std::fs;
 
 use crate::editing::harness::EmbeddedServer;
+use crate::support::sweep;
 
 #[test]
 fn diff_and_revert_read_every_file_that_import_reads() {
@@ -12,7 +13,11 @@ fn diff_and_revert_read_every_file_that_import_reads() {
         printf '/a/2: x\n/a/1: x\n' > yaml; echo '{"/a/2": "x", "/a/1": "x"}' > json
         (printf '\377\376'; iconv -t utf-16le yaml) > utf16; sed '$d' export | tac > edited"#);
     let files = ["export", "export.gz", "range", "pairs", "yaml", "json", "utf16"];
-    for file in files.into_iter().chain(["<(cat json)", "- < export", "edited --skip-checksum"]) {
+    let files = files.into_iter().chain(["<(cat json)", "- < export", "edited --skip-checksum"]);
+    let is_output_of_get = |file| ["range", "pairs"].contains(&file);
+    let kind =
+        |file: &&'static str| [format!("{} {}", is_output_of_get(*file), file.contains('<'))];
+    for file in sweep::choose(files, kind) {
         cluster
             .ok("ekctl del /a/1; ekctl put /a/2 y; ekctl put /a/3 y; ekctl snapshot save now.db");
         for diff in [format!("ekctl diff {file}"), format!("ekutl diff {file} now.db")] {
@@ -21,7 +26,7 @@ fn diff_and_revert_read_every_file_that_import_reads() {
             assert!(listed.starts_with(expected), "{diff}: {listed}");
         }
         let mut revert = format!("ekctl revert --prefix /a/ --from {file}");
-        if ["range", "pairs"].contains(&file) {
+        if is_output_of_get(file) {
             cluster.exits(&revert, 1, "is the output of `get`");
             revert += " --force";
         }

@@ -7,6 +7,7 @@ use serde_json::{Value, json};
 
 use crate::editing::harness::EmbeddedServer;
 use crate::support::slow_link::{Filter, SlowLink};
+use crate::support::sweep;
 
 const KEYS: usize = 200;
 const MAX_IN_FLIGHT: usize = 64;
@@ -59,8 +60,8 @@ fn leases(etcd: &EmbeddedServer) -> usize {
 
 #[test]
 fn import_overlaps_lookups_lock_checks_and_grants() {
-    for (filter, flags) in [(LOOKUP, ""), (READ, ""), (GRANT, ""), (LOOKUP, "--prune --prefix /a/")]
-    {
+    let cases = [(LOOKUP, ""), (READ, ""), (GRANT, ""), (LOOKUP, "--prune --prefix /a/")];
+    for (filter, flags) in sweep::choose(cases, |(_, flags)| [(*flags).to_owned()]) {
         let etcd = with_file();
         overlaps(&etcd, &format!("import locks --skip-checksum {flags}"), filter, KEYS);
         assert_eq!((etcd.state().matches("=v*").count(), leases(&etcd)), (KEYS, KEYS));

@@ -8,8 +8,8 @@ use etcdkit::server::embedded::Fault;
 use crate::editing::harness::EmbeddedServer;
 use crate::support::assertions::assert_has;
 use crate::support::client::client_of;
-use crate::support::effort::seeds;
 use crate::support::holding_proxy::Proxy;
+use crate::support::sweep::seeds;
 use crate::support::terminal::run_on_terminal;
 
 const DELETE: &str = "ekctl del --yes --prefix /q/ --match '[.]tmp$'";

@@ -34,7 +34,7 @@ fn keys(text: &str) -> String {
 #[test]
 #[ignore = "needs etcd"]
 fn history_and_undo_work_through_a_proxy() {
-    for (version, binary) in etcd::servers() {
+    for (version, binary) in etcd::sampled_servers() {
         let cluster = Cluster::launch(&binary, 1, &["--unsafe-no-fsync"]);
         let proxy = start_proxy(&binary, &cluster);
         let run = |script: &str| run(&cluster, &proxy, script);

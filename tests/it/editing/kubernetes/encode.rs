@@ -7,6 +7,7 @@ use serde_json::{Value, json};
 
 use crate::editing::commands::edit::edit;
 use crate::editing::harness::EmbeddedServer;
+use crate::support::sweep;
 
 const BYPASS: &str =
     "warning: writing an object to etcd bypasses Kubernetes' validation and admission\n";
@@ -42,7 +43,7 @@ fn answers_of_a_real_api_server_survive_a_round_trip() {
     objects.sort_by_cached_key(|it| (it["kind"].to_string(), usize::MAX - it.to_string().len()));
     objects.dedup_by_key(|object| object["kind"].clone());
     assert_eq!(objects.len(), 35);
-    for object in objects {
+    for object in sweep::choose(objects, |object| [object["apiVersion"].to_string()]) {
         assert_eq!(round_trip(&cluster, object.to_string()), object);
     }
 }
@@ -254,7 +255,8 @@ fn route_is_checked_and_encoded_as_json() {
 fn edit_opens_every_openshift_kind() {
     let cluster = EmbeddedServer::with("");
     let rows = cluster.ok("gunzip < \"$FIXTURES\"/kubernetes/openshift.jsonl.gz");
-    for row in rows.lines().map(|line| serde_json::from_str::<Value>(line).unwrap()) {
+    let rows = rows.lines().map(|line| serde_json::from_str::<Value>(line).unwrap());
+    for row in sweep::choose(rows, |row| [row["object"]["apiVersion"].to_string()]) {
         let value = BASE64_STANDARD.decode(row["value_b64"].as_str().unwrap()).unwrap();
         fs::write(cluster.path("value"), value).unwrap();
         let script = "ekctl put k < value; EDITOR=true ekctl edit k";

@@ -2,6 +2,7 @@
 
 use crate::editing::commands::edit::edit;
 use crate::editing::harness::EmbeddedServer;
+use crate::support::sweep;
 
 const WIDGET: &str = r#"{"apiVersion":"a.test/v1beta1","kind":"Widget","metadata":{"labels":{"shard":"main"},"name":"web","namespace":"shop","uid":"1"},"spec":{"size":1.0}}"#;
 
@@ -18,7 +19,8 @@ fn sed(cluster: &EmbeddedServer, script: &str, key: &str) -> String {
 #[test]
 fn put_warns_audit_reports_and_edit_repairs() {
     let cluster = EmbeddedServer::with("");
-    for root in ["/registry", "/clusters/prod.example.com"] {
+    let roots = ["/registry", "/clusters/prod.example.com"];
+    for root in sweep::last_or_all(roots) {
         let key = format!("{root}/limitranges/shop/web");
         let audit = format!("ekctl k8s audit --k8s-root {root}");
         for (kind, metadata, problem, repair) in [

@@ -5,6 +5,7 @@ use serde_json::{Value, json};
 use super::objects::{CLAIM, plan, put_claim, revert};
 use crate::editing::harness::EmbeddedServer;
 use crate::editing::safety::prompts::converse;
+use crate::support::sweep;
 
 const WARNING: &str = "warning: controllers can react to this change by deleting claims, and the \
     reclaim policy would then erase 1 volume:\n  disk (claim shop/data)\n\
@@ -44,7 +45,7 @@ fn every_command_names_the_volumes_of_the_namespace() {
     let key = "/registry/example.com/databases/shop/db";
     put_version(&cluster, &key["/registry/".len()..], 1);
     cluster.ok("ekctl export > old");
-    for command in [
+    let commands = [
         "revert --namespace shop --from old".to_owned(),
         "import old --overwrite".into(),
         "import old --prune --prefix /".into(),
@@ -53,7 +54,8 @@ fn every_command_names_the_volumes_of_the_namespace() {
         format!("del {key} /registry/f --range"),
         "del /registry/example.com/ --prefix".into(),
         "del --namespace shop --resource databases".into(),
-    ] {
+    ];
+    for command in sweep::choose(commands, |command| [command.split(' ').take(1).collect()]) {
         put_version(&cluster, &key["/registry/".len()..], 2);
         let before = cluster.revision();
         cluster.exits(&format!("ekctl {command} --dry-run"), 0, WARNING);
@@ -155,7 +157,8 @@ fn volumes_are_found_under_a_custom_root() {
 
 #[test]
 fn cluster_scoped_owner_names_the_volumes_of_its_dependents() {
-    for dependent in ["namespaces/shop", "statefulsets/shop/db"] {
+    let dependents = ["namespaces/shop", "statefulsets/shop/db"];
+    for dependent in sweep::last_or_all(dependents) {
         let cluster = shop();
         let put = |path: &str, owner: &str| {
             let metadata = json!({"uid": path, "ownerReferences": [{"uid": owner}]});
@@ -206,12 +209,13 @@ fn inferred_root_excludes_roots_with_a_longer_name() {
 
 #[test]
 fn volumes_and_restore_order_apply_under_any_root() {
-    for (root, flag) in [
+    let roots = [
         ("/registry/prod", ""),
         ("/clusters/a.test", "--k8s-root /clusters/a.test"),
         // The flag does not turn off the checks of a default root.
         ("/registry", "--k8s-root /other"),
-    ] {
+    ];
+    for (root, flag) in sweep::choose(roots, |(_, flag)| [flag.is_empty().to_string()]) {
         let cluster = shop();
         put_version(&cluster, "pods/shop/a", 1);
         cluster.ok(&format!(

@@ -18,6 +18,7 @@ use crate::editing::harness::EmbeddedServer;
 use crate::support::assertions::assert_has;
 use crate::support::client::client_of;
 use crate::support::holding_proxy::Proxy;
+use crate::support::sweep;
 use crate::support::terminal::run_on_terminal;
 
 /// The writes of the revisions 2 to 12. A word without a value deletes its key.
@@ -235,7 +236,7 @@ fn printed_undo(advice: &str) -> Option<&str> {
 /// Checks every ending of a command that turns [`BEFORE`] into `after`.
 async fn check(arguments: &str, after: &str) {
     let is_deletion = arguments.starts_with("del");
-    for (stop, next) in [
+    let endings = [
         (Stop::Signal, Next::Undo),
         (Stop::Signal, Next::FinishAndUndo),
         (Stop::SignalWithoutReply, Next::FinishAndUndo),
@@ -245,20 +246,23 @@ async fn check(arguments: &str, after: &str) {
         (Stop::FullDatabase, Next::CompactAfter),
         (Stop::FullAfterApply, Next::Undo),
         (Stop::FullAfterApply, Next::FinishAndUndo),
-    ] {
-        let is_full = matches!(stop, Stop::FullDatabase | Stop::FullAfterApply);
-        // A full database accepts deletions.
-        if is_full && is_deletion {
-            continue;
-        }
-        // Each of these trials waits for two seconds.
-        let limits = if stop == Stop::SignalWithoutReply { 1..=1 } else { 1..=u32::MAX };
+    ];
+    let is_full = |stop| matches!(stop, Stop::FullDatabase | Stop::FullAfterApply);
+    let mut cells = sweep::cells(endings, [1..=1, 2..=2, 3..=u32::MAX]);
+    // A full database accepts deletions.
+    cells.retain(|((stop, _), _)| !is_full(*stop) || !is_deletion);
+    // Each of these trials waits for two seconds.
+    cells.retain(|((stop, _), limits)| *stop != Stop::SignalWithoutReply || limits.contains(&1));
+    let cells = sweep::choose(cells, |((stop, next), limits)| {
+        [format!("{stop:?}"), format!("{next:?}"), format!("{limits:?}")]
+    });
+    for ((stop, next), limits) in cells {
         for limit in limits {
             let mut trial = Trial::start(arguments).await;
             let (status, advice) = trial.run_until(limit, stop, next).await;
             let place = format!("{stop:?} after {limit}, {next:?}: {advice}");
             if status.success() {
-                assert!(limit > 1 || is_full, "the command did not stop: {place}");
+                assert!(limit > 1 || is_full(stop), "the command did not stop: {place}");
                 assert_eq!(trial.read().await, trial.with_others(after), "{place}");
                 break;
             }

@@ -15,7 +15,7 @@ use fastrand::Rng;
 use tokio::runtime::Runtime;
 
 use crate::editing::harness::shell;
-use crate::support::effort::seeds;
+use crate::support::sweep::seeds;
 use crate::support::tracked_cluster::each_version;
 
 const KEYS: usize = 150;

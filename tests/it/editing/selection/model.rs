@@ -7,7 +7,7 @@ use fastrand::Rng;
 use serde_json::Value;
 
 use crate::editing::harness::{Run, on_each_etcd, on_ekd};
-use crate::support::effort::seeds;
+use crate::support::sweep::seeds;
 
 type Key = Vec<u8>;
 

@@ -55,7 +55,7 @@ fn plans_for_a_healthy_member_and_for_the_wrong_one_lose_no_key() {
 #[cfg(target_os = "linux")]
 #[ignore = "needs etcd in ETCDKIT_LIVE"]
 fn member_with_a_deleted_database_is_saved_before_its_stop() {
-    for (version, binary) in etcd::servers() {
+    for (version, binary) in etcd::sampled_servers() {
         let work = tempfile::tempdir().unwrap();
         let (run, data) = (|line: &str| bash(work.path(), line), work.path().join("data"));
         // After a restore, the WAL has none of the writes.

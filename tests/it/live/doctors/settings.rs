@@ -4,7 +4,7 @@ use std::path::Path;
 use std::process::Command;
 
 use crate::support::assertions::assert_has;
-use crate::support::etcd::{binary, minor, patch, servers};
+use crate::support::etcd::{binary, minor, patch, sampled_servers, servers};
 use crate::support::fixtures::path_with_space;
 use crate::support::process::{Server, add_member_flags};
 use crate::support::sandbox::{self, Outcome};
@@ -85,7 +85,7 @@ fn doctor_and_etcd_reject_the_same_values() {
 #[test]
 #[ignore = "needs etcd in ETCDKIT_LIVE"]
 fn members_restored_without_flags_are_separate_clusters() {
-    for (_, etcd) in servers() {
+    for (_, etcd) in sampled_servers() {
         let work = tempfile::tempdir().unwrap();
         let old = start(&etcd, &work.path().join("old"), &[]);
         run(work.path(), 0, &format!("ekctl --endpoints {} snapshot save old.db", old.address()));
@@ -139,7 +139,7 @@ fn authorization_bypasses_are_reported_only_with_authentication() {
 #[test]
 #[ignore = "needs etcd in ETCDKIT_LIVE"]
 fn voter_whose_addition_ends_the_quorum_is_counted() {
-    for (_, etcd) in servers() {
+    for (_, etcd) in sampled_servers() {
         let work = tempfile::tempdir().unwrap();
         let mut server = start(&etcd, &work.path().join("data"), &[]);
         let added = server.ctl(&["member", "add", "new", "--peer-urls=http://127.0.0.1:1"]);

@@ -2,7 +2,7 @@
 
 use super::scene::run_at;
 use crate::support::cluster::Cluster;
-use crate::support::etcd::servers;
+use crate::support::etcd::sampled_servers;
 use crate::support::process::eventually;
 
 const FILL: &str = "while head -c 200000 /dev/zero | ekctl put k 2>error; do :; done
@@ -31,7 +31,7 @@ fn start(etcd: &std::path::Path) -> Cluster {
 #[test]
 #[ignore = "needs etcd in ETCDKIT_LIVE"]
 fn full_cluster_becomes_writable_and_no_leader_is_defragmented() {
-    for (version, etcd) in servers() {
+    for (version, etcd) in sampled_servers() {
         let cluster = start(&etcd);
         let run = |script: &str| run_at(&cluster, &cluster.url(0), script);
         run(FILL).ok();

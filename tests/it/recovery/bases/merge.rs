@@ -7,6 +7,7 @@ use crate::recovery::salvage::aged::puts;
 use crate::recovery::workspace::{DB, PAGE, Workspace, compact, delete, guarded, listed, pairs};
 use crate::support::database::set;
 use crate::support::node::put;
+use crate::support::sweep;
 
 /// Returns a member and its purged copy. `a` had the value 2 at revision 5, which is compacted.
 /// The copy has `backup.db` from revision 4.
@@ -49,7 +50,7 @@ fn old_root_that_names_reused_pages_costs_no_history() {
     work.edit(DB, |db| db[..30 * PAGE].fill(0));
     let report = work.salvage(0, "data --include-uncommitted --base backup.db");
     assert_eq!(listed(&report["correctedKeys"]), [""; 0]);
-    for revision in 256..=281 {
+    for revision in sweep::choose(256..=281, |revision| [(revision / 10).to_string()]) {
         let keys = |file| format!("{file} --rev {revision}");
         assert_eq!(work.keys(&keys("out.db")), intact.keys(&keys(DB)), "{revision}");
     }

@@ -7,9 +7,9 @@ use fastrand::Rng;
 
 use super::recorded::record;
 use crate::recovery::workspace::{DB, Workspace, compact, guarded};
-use crate::support::effort::seeds;
 use crate::support::node::put;
 use crate::support::requests;
+use crate::support::sweep::seeds;
 
 /// The key and the value of each revision from 2 on. A delete has no value.
 #[derive(Clone, Default)]

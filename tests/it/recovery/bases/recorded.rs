@@ -11,8 +11,8 @@ use serde_json::Value;
 use crate::recovery::salvage::aged::puts;
 use crate::recovery::workspace::{DB, PAGE, Workspace, compact, delete, guarded, listed, pairs};
 use crate::support::database::set;
-use crate::support::effort::seeds;
 use crate::support::node::put;
+use crate::support::sweep::seeds;
 
 /// Saves the database with the older index that a continuous backup has.
 pub(super) fn record(work: &Workspace, snapshot_index: u64, name: &str) -> String {

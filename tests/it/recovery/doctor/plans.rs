@@ -183,7 +183,7 @@ fn plan_stops_before_it_installs_a_loss_and_offers_the_backup_first() {
 #[test]
 #[ignore = "needs etcd in ETCDKIT_LIVE"]
 fn empty_database_of_a_failed_start_does_not_hide_a_loss() {
-    for (version, binary) in etcd::servers() {
+    for (version, binary) in etcd::sampled_servers() {
         let work = Workspace::fixture("data-3.4");
         work.expect(
             0,

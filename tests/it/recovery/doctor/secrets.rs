@@ -5,6 +5,7 @@ use serde_json::json;
 use super::node::{DOCTOR, MANIFEST, POD_LOG, START, fatal, kubeadm_node, write, write_log};
 use crate::recovery::workspace::Workspace;
 use crate::support::assertions::assert_has;
+use crate::support::sweep;
 
 const RESTORE: &str = "ekutl snapshot restore node/var/lib/etcd/member/snap/db --skip-hash-check \
     --data-dir restored";
@@ -12,7 +13,7 @@ const RESTORE: &str = "ekutl snapshot restore node/var/lib/etcd/member/snap/db -
 /// Runs a command in each of its forms. Each must print `evidence`, and none the secret.
 #[track_caller]
 fn assert_hidden(work: &Workspace, command: &str, evidence: &str) {
-    for form in ["", "--all", "-w json"] {
+    for form in sweep::last_or_all(["", "--all", "-w json"]) {
         let outcome = work.run(&command.replace("FORM", form));
         let text = outcome.stdout + &outcome.stderr;
         assert_has(&text, evidence);

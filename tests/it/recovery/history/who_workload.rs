@@ -224,7 +224,7 @@ fn no_attribution_is_wrong_on_ekd() {
 #[test]
 #[ignore = "needs etcd"]
 fn no_attribution_is_wrong_on_three_etcd_members() {
-    for (version, binary) in etcd::servers() {
+    for (version, binary) in etcd::sampled_servers() {
         let cluster = block_on(Cluster::start(&binary, 3, &["--bcrypt-cost=4"]));
         let endpoints = cluster.endpoints();
         bash(cluster.directory(), &format!("export ETCDCTL_ENDPOINTS={}{ACCOUNTS}", endpoints[0]));

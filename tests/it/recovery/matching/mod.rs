@@ -24,9 +24,9 @@ use self::workload::{UNIQUE_PUT_INTERVAL, Workload};
 use super::workspace::{DB, WAL, Workspace, compact, delete, guarded};
 use crate::support::data_dir::{append, disk, small_options};
 use crate::support::database::{rows_of, set};
-use crate::support::effort::seeds;
 use crate::support::node::put;
 use crate::support::requests;
+use crate::support::sweep::seeds;
 use crate::support::wal_records::{entry, entry_position, term_of};
 
 const ENTRIES: u64 = 80;

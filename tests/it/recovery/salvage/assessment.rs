@@ -2,6 +2,7 @@
 
 use std::fs;
 
+use base64::prelude::{BASE64_STANDARD, Engine as _};
 use etcdkit::mvcc::Revision;
 use etcdkit::pb::etcdserverpb::request_op::Request;
 use etcdkit::testing::server::WriteRequest;
@@ -316,8 +317,10 @@ fn base_with_an_old_index_over_later_rows_replaces_no_row() {
         let work = Workspace::archived("base-ahead-3.7.1");
         work.salvage(1, arguments);
         // etcd wrote `config/N` at revision 15 + N.
+        let rows = work.json(0, "ekutl get config/ --prefix out.db")["kvs"].take();
         for number in 0..40 {
-            let row = work.json(0, &format!("ekutl get config/{number} out.db"))["kvs"][0].take();
+            let key = BASE64_STANDARD.encode(format!("config/{number}"));
+            let row = rows.as_array().unwrap().iter().find(|row| row["key"] == key).unwrap();
             assert_eq!((&row["mod_revision"], &row["version"]), (&(15 + number).into(), &1.into()));
         }
     }

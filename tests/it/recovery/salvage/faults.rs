@@ -8,6 +8,7 @@ use crate::recovery::workspace::{DB, PAGE, WAL, Workspace, compact, delete, pair
 use crate::support::database::set;
 use crate::support::etcd;
 use crate::support::node::put;
+use crate::support::sweep;
 
 const FIXTURES: [&str; 6] =
     ["data-3.4", "data-3.5", "data-3.6", "data-3.7", "killed-3.5", "killed-3.7"];
@@ -137,7 +138,7 @@ fn purged_wal_exposes_a_changed_value_below_the_compaction() {
 fn healthy_directory_is_complete_wherever_its_wal_starts() {
     let full = Workspace::mixed_workload();
     let keys = full.keys("data");
-    for index in (5..210).step_by(17) {
+    for index in sweep::choose((5..210).step_by(17), |index| [(index / 70).to_string()]) {
         let work = full.purged(index);
         work.salvage(0, "data");
         assert_eq!(work.keys("out.db"), keys, "{index}");

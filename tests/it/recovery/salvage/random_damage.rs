@@ -7,7 +7,7 @@ use std::ops::Range;
 use fastrand::Rng;
 
 use crate::recovery::workspace::{DB, PAGE, WAL, Workspace};
-use crate::support::effort::quick_or_long;
+use crate::support::sweep;
 
 const SECTOR: usize = 512;
 
@@ -73,10 +73,10 @@ fn count_exact_recoveries(source: &Workspace, is_purged: bool, seeds: Range<u64>
     exact
 }
 
-/// A seed can be inexact only if it damages the WAL. The quick run takes the first three seeds.
+/// A seed can be inexact only if it damages the WAL.
 #[track_caller]
 fn assert_recovers(source: &Workspace, is_purged: bool, seeds: Range<u64>, max_inexact: usize) {
-    let seeds = quick_or_long(seeds.start..seeds.start + 3, seeds);
+    let seeds = seeds.start..seeds.end.min(seeds.start + sweep::seeds(seeds.end - seeds.start));
     let inexact = seeds.clone().count() - count_exact_recoveries(source, is_purged, seeds.clone());
     assert!(inexact <= max_inexact, "{inexact} of the seeds {seeds:?} did not recover every key");
 }

@@ -42,5 +42,5 @@ fn less_access_replaces_the_old_access() {
 #[test]
 #[ignore = "needs etcd in ETCDKIT_LIVE"]
 fn less_access_replaces_the_old_access_in_etcd() {
-    etcd::servers().into_iter().for_each(|(_, etcd)| check(&etcd));
+    etcd::sampled_servers().into_iter().for_each(|(_, etcd)| check(&etcd));
 }

@@ -13,6 +13,7 @@ use crate::support::etcd;
 use crate::support::fixtures::read_fixture;
 use crate::support::process::wait_until;
 use crate::support::sandbox::{self, Outcome};
+use crate::support::sweep;
 
 /// The releases that wrote the directories in `tests/fixtures/auth`.
 const FIXTURES: [&str; 4] = ["3.4", "3.5.1", "3.6.14", "3.7.1"];
@@ -100,7 +101,7 @@ fn directory_moves_between_etcd_and_ekd() {
 
 #[test]
 fn fixtures_are_served_and_replayed_after_a_crash() {
-    for version in FIXTURES {
+    for version in sweep::last_or_all(FIXTURES) {
         let data = hand_over(version, &[Path::new(EKD); 2], Signal::KILL);
         let stdout = |name, args: &[&str]| {
             let Outcome { stdout, stderr, code } = sandbox::run(data.path(), name, args);

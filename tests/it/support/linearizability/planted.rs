@@ -4,7 +4,7 @@
 use etcdkit::testing::disk::simulator::Random;
 
 use super::*;
-use crate::support::effort::seeds;
+use crate::support::sweep::seeds;
 
 const KEYS: u64 = 5;
 

@@ -7,6 +7,7 @@ use etcdkit::server::embedded::Server as Embedded;
 use crate::support::process::{Server, wait_until};
 use crate::support::sandbox;
 use crate::support::shell::bash;
+use crate::support::sweep;
 
 /// Runs a script next to `ekd`, and returns its stdout. `mirror` starts a mirror from `a/` to `b/`.
 /// `stop` ends that mirror, and prints its exit status and its stderr.
@@ -96,7 +97,7 @@ fn restored(home: &Path, name: &str, port: u16) -> Embedded {
 
 #[test]
 fn destination_that_lost_a_write_ends_the_mirror() {
-    for (lost, later, key) in [
+    let cases = [
         ("ekctl put new 1", ":", "new"),
         ("ekctl put old 2", "ekctl put old 3", "old"),
         (
@@ -105,7 +106,8 @@ fn destination_that_lost_a_write_ends_the_mirror() {
             "old",
         ),
         ("ekctl put new 1; ekctl put brief 1; ekctl del brief", "ekctl put other 1", "new"),
-    ] {
+    ];
+    for (lost, later, key) in sweep::choose(cases, |(_, _, key)| [(*key).to_owned()]) {
         let scratch = tempfile::tempdir().unwrap();
         let home = scratch.path();
         let run = |server: &Embedded, script: &str| {
