@@ -18,7 +18,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        part: [lint, test, live]
+        part: [lint, test, live, full]
     runs-on: ubuntu-24.04
     # The live tests use Debian 12's etcd 3.4. The Rust version is fixed because new lints are errors.
     container:
@@ -42,10 +42,10 @@ jobs:
           micromamba-binary-path: /usr/local/bin/micromamba
           init-shell: none
       - run: .ci/install-etcd
-        if: matrix.part == 'live'
+        if: matrix.part == 'live' || matrix.part == 'full'
       - run: .ci/run ${{ matrix.part }}
         env:
           ETCDKIT_REQUIRE_ALL: 1
           LATEST_TOOLS: ${{ inputs.latest-tools && '1' || '' }}
           # A live test can run three members of each of the five versions at once.
-          RUST_TEST_THREADS: ${{ matrix.part == 'live' && '4' || '' }}
+          RUST_TEST_THREADS: ${{ (matrix.part == 'live' || matrix.part == 'full') && '4' || '' }}
