@@ -57,10 +57,17 @@ const MAX_WHOLE_REPLAY: usize = 256 << 20;
 const MAX_CREATING: usize = 64;
 
 type Queue = mpsc::UnboundedSender<(Result<WatchResponse, WatchError>, usize)>;
-type Done = oneshot::Sender<Result<WatchResponse, WatchError>>;
+pub(super) type Done = oneshot::Sender<Result<WatchResponse, WatchError>>;
 
 pub(super) enum Command {
-    Add { id: u64, track: Track, queue: Queue, gauge: Arc<Gauge>, done: Done, wait: bool },
+    Add {
+        id: u64,
+        track: Box<Track>,
+        queue: Queue,
+        gauge: Arc<Gauge>,
+        done: Option<Done>,
+        wait: bool,
+    },
     Cancel(u64),
     Unpark(u64),
     Progress,
@@ -71,12 +78,15 @@ struct Watch {
     track: Track,
     queue: Queue,
     gauge: Arc<Gauge>,
-    /// Reports the result of the watch's first creation to the caller. `None` once reported.
+    /// Reports the result of the watch's first creation. `None` unless the caller waits for it.
     done: Option<Done>,
     wait: bool,
     at: State,
     /// Whether the watch got "permission denied" once and is being retried with a new token.
     retried_denial: bool,
+    /// Whether the server created the watch before any progress notification that can still arrive.
+    /// etcd queues notifications with the events, but its reply to a create request overtakes both.
+    precedes_progress: bool,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -232,15 +242,15 @@ impl Hub {
                     self.audit.reset();
                     self.needs_fragments = false;
                 }
-                let done = Some(done);
                 let watch = Watch {
-                    track,
+                    track: *track,
                     queue,
                     gauge,
                     done,
                     wait,
                     at: State::Waiting,
                     retried_denial: false,
+                    precedes_progress: false,
                 };
                 self.watches.insert(id, watch);
                 self.waiting.push_back(id);
@@ -333,6 +343,7 @@ impl Hub {
             watch.at = State::Creating;
             self.last_requested_id += 1;
             let watch_id = self.last_requested_id;
+            watch.precedes_progress = watch_id == 1;
             let mut request = WatchCreateRequest { watch_id, ..watch.track.create() };
             request.fragment |= self.needs_fragments;
             if let Some(stream) = &self.stream
@@ -358,7 +369,7 @@ impl Hub {
         self.ids.clear();
     }
 
-    /// Counts and limits what an unused stream will receive, if its only watch is a replay.
+    /// Counts and limits what an unused stream will receive, if it belongs to a replay.
     fn adapt_to_replay(&self, stream: Duplex<WatchRequest>) -> Duplex<WatchRequest> {
         let Some(replay) = self.watches.values().next().filter(|it| it.track.splits_responses())
         else {
@@ -485,12 +496,27 @@ impl Hub {
         } else if let Some(id) = self.ids.get(&reply.watch_id).copied() {
             self.deliver(id, reply, size, true);
         } else if reply.watch_id == -1 && reply.events.is_empty() {
-            let live: Vec<_> = self.ids.values().copied().collect();
-            for id in live {
-                self.deliver(id, reply.clone(), size, self.trusts_progress());
-            }
+            self.notify(&reply, size);
         }
         // Any other reply is for a watch that was just canceled.
+    }
+
+    /// Passes on a progress notification to the whole stream.
+    fn notify(&mut self, reply: &WatchResponse, size: usize) {
+        let mut live: Vec<_> = self.ids.values().copied().collect();
+        // A replay ends at a notification, so that must not be older than its watch.
+        if let Some((oldest, watch)) = self.watches.first_key_value()
+            && watch.track.splits_responses()
+        {
+            if matches!(watch.at, State::Live(_)) && !watch.precedes_progress {
+                // The watch is the first one on the next stream.
+                return self.broke(None);
+            }
+            live.retain(|id| id == oldest);
+        }
+        for id in live {
+            self.deliver(id, reply.clone(), size, self.trusts_progress());
+        }
     }
 
     fn created(&mut self, reply: WatchResponse) {
@@ -557,6 +583,7 @@ impl Hub {
 
     fn deliver(&mut self, id: u64, reply: WatchResponse, size: usize, addressed_to_watch: bool) {
         let Some(watch) = self.watches.get_mut(&id) else { return };
+        watch.precedes_progress |= !reply.events.is_empty();
         let Some((reply, size)) = watch.track.take(reply, size, addressed_to_watch) else { return };
         let queued = watch.gauge.bytes.fetch_add(size, Ordering::SeqCst) + size;
         let _ = watch.queue.send((Ok(reply), size));

@@ -12,7 +12,7 @@ use futures_util::Stream;
 use tokio::sync::{mpsc, oneshot};
 use tokio::time::{Instant, timeout_at};
 
-use super::hub::{Command, Hub};
+use super::hub::{Command, Done, Hub};
 use super::track::Track;
 use crate::client::Client;
 use crate::client::error::{Error, Status};
@@ -80,7 +80,7 @@ pub(super) struct Gauge {
     pub(super) parked: AtomicBool,
     /// Whether the server of the current stream assigns its own watch IDs, as a gRPC proxy does.
     pub(super) is_proxied: AtomicBool,
-    /// The bytes that have arrived for a replay, including those of an incomplete response.
+    /// The bytes that have arrived on a replay's stream, including those of an incomplete response.
     pub(super) received: Arc<AtomicUsize>,
 }
 
@@ -182,10 +182,10 @@ impl Client {
         let id = self.core.hubs.last_id.fetch_add(1, Ordering::Relaxed);
         let mut add = Command::Add {
             id,
-            track: Track::new(request, now).splitting_responses(purpose == Purpose::Replay),
+            track: Track::new(request, now).splitting_responses(purpose == Purpose::Replay).into(),
             queue: queue_sender,
             gauge: gauge.clone(),
-            done,
+            done: Some(done),
             wait,
         };
         let named = self.options.endpoint.as_ref().map(|channel| channel.endpoint.text.clone());
@@ -301,24 +301,8 @@ impl Watcher {
         // Start at -2, which is below any compact revision. A store that was never compacted has
         // -1.
         let request = WatchCreateRequest { key, start_revision: -2, ..Default::default() };
-        let (queue_sender, queue) = mpsc::unbounded_channel();
         let (done, created) = oneshot::channel();
-        let mut marker = Self {
-            id: self._core.hubs.last_id.fetch_add(1, Ordering::Relaxed),
-            created: WatchResponse::default(),
-            queue,
-            gauge: Arc::default(),
-            hub: self.hub.clone(),
-            _core: self._core.clone(),
-        };
-        let _ = self.hub.send(Command::Add {
-            id: marker.id,
-            track: Track::new(request, None),
-            queue: queue_sender,
-            gauge: marker.gauge.clone(),
-            done,
-            wait: false,
-        });
+        let mut marker = self.add_to_stream(Track::new(request, None), Some(done));
         async move {
             let created = created.await.map_err(|_| Error::Closed)??;
             loop {
@@ -330,6 +314,26 @@ impl Watcher {
                 }
             }
         }
+    }
+
+    /// Adds a watch to the stream of this [replay](Client::replay), and so to the same member.
+    ///
+    /// This does not wait for the server, so a rejection is the new watcher's first message. Only
+    /// the oldest watcher of the stream receives progress notifications.
+    pub(crate) fn add_to_replay(&self, request: WatchCreateRequest) -> Self {
+        self.add_to_stream(Track::new(request, None).splitting_responses(true), None)
+    }
+
+    fn add_to_stream(&self, track: Track, done: Option<Done>) -> Self {
+        let id = self._core.hubs.last_id.fetch_add(1, Ordering::Relaxed);
+        let (sender, queue) = mpsc::unbounded_channel();
+        let gauge = Arc::new(Gauge { received: self.gauge.received.clone(), ..Gauge::default() });
+        let track = Box::new(track);
+        let add =
+            Command::Add { id, track, queue: sender, gauge: gauge.clone(), done, wait: false };
+        let _ = self.hub.send(add);
+        let created = WatchResponse::default();
+        Self { id, created, queue, gauge, hub: self.hub.clone(), _core: self._core.clone() }
     }
 
     /// Returns whether the watch runs through `etcd grpc-proxy`, which ignores progress requests.

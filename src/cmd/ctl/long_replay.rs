@@ -2,7 +2,7 @@
 
 use crate::base::diagnostic::Diagnostic;
 use crate::cmd::output::warn;
-use crate::ops::analysis::LongReplay;
+use crate::ops::analysis::{LongReplay, long_replay_warning};
 
 pub(super) const FOR_HISTORY: LongReplay =
     LongReplay::Announce(|revisions| announce(revisions, "history"));
@@ -14,8 +14,6 @@ pub(super) const FOR_DELETED: LongReplay =
     LongReplay::Announce(|revisions| announce(revisions, "export --deleted"));
 
 fn announce(revisions: i64, offline: &str) {
-    let text =
-        format!("etcd must search at least {revisions} revisions, which can stall its writes");
     let hint = format!("`ekutl {offline}` reads the same history from a snapshot");
-    warn(Diagnostic::new(text).hint(hint));
+    warn(Diagnostic::new(long_replay_warning(revisions)).hint(hint));
 }

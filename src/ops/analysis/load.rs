@@ -4,8 +4,8 @@
 //! reads every later revision of every key, and applies no write meanwhile. A watch of a quiet range
 //! therefore costs one pass over the history, and a watch of a busy range takes quadratic time.
 //!
-//! Several watches that start at different revisions would need fewer passes. But each pass would
-//! take longer, and writes wait for a whole pass. A replay therefore has one watch for each range.
+//! The helpers of [`lookahead`](super::lookahead) divide the number of passes by up to 16. The time
+//! stays quadratic, and writes still wait for a whole pass.
 //!
 //! If the user may not read all keys, a replay can fail through a gRPC proxy, where `revert --rev`
 //! still works. Before etcd 3.4.31 and 3.5.13, it can end too early if more than 512 watches are
@@ -17,7 +17,7 @@ use super::AnalysisError;
 
 pub(super) const BATCH_REVISIONS: i64 = 1000;
 /// A replay is long if its watches receive more revisions than this, or if one pass reads more.
-const MAX_REVISIONS: i64 = 10_000;
+pub(crate) const MAX_SHORT_REPLAY: i64 = 10_000;
 /// In a database below this size, a pass over [`MAX_SMALL_PASS`] revisions takes less than a second.
 const SMALL_DATABASE_BYTES: i64 = 200_000_000;
 const MAX_SMALL_PASS: i64 = 200_000;
@@ -29,6 +29,11 @@ pub(crate) enum LongReplay {
     /// Calls the function once, with the number of revisions that etcd searches, and continues.
     Announce(fn(i64)),
     Refuse,
+}
+
+/// Returns the warning before etcd searches this many revisions.
+pub(crate) fn long_replay_warning(revisions: i64) -> String {
+    format!("etcd must search at least {revisions} revisions, which can stall its writes")
 }
 
 /// The load of all watches of one replay.
@@ -43,7 +48,12 @@ pub(super) struct Load {
 
 impl Load {
     pub(super) fn new(current: i64, policy: LongReplay) -> Self {
-        Self { current, policy: Cell::new(policy), received: Cell::new(0), max_pass: MAX_REVISIONS }
+        Self {
+            current,
+            policy: Cell::new(policy),
+            received: Cell::new(0),
+            max_pass: MAX_SHORT_REPLAY,
+        }
     }
 
     /// Takes the size of the database into account, because the time of a pass depends on bytes.
@@ -55,7 +65,7 @@ impl Load {
 
     /// Returns whether a watch from `start` makes the replay long, if it gets `expected` revisions.
     pub(super) fn is_long(&self, start: i64, expected: i64) -> bool {
-        self.current - start > self.max_pass || self.received.get() + expected > MAX_REVISIONS
+        self.current - start > self.max_pass || self.received.get() + expected > MAX_SHORT_REPLAY
     }
 
     /// Applies the policy to a long replay from `start`.

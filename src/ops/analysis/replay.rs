@@ -1,4 +1,5 @@
-//! Replays the past events of a selection, with one watch for each of its ranges.
+//! Replays the past events of a selection, with one watch for each of its ranges. The watch of a
+//! busy range gets helpers, which [`WatchGroup`] hides.
 //!
 //! A watch has no last revision, so the difficulty is to know when all events have arrived. A watch
 //! of a key that exists ends at the key's mod revision. Any other ends at a later event or at a
@@ -23,14 +24,16 @@ use tokio::time::Instant;
 
 use super::AnalysisError;
 use super::load::{BATCH_REVISIONS, Load};
+use super::lookahead::HelperUsage;
 use super::scan::{enclosing, may_read, probe, range_of, readable_scopes};
+use super::watch_group::{Received, WatchGroup};
 use crate::base::release::patches::ORDERED_PROGRESS;
-use crate::client::{Client, Pipeline, WatchError, Watcher};
+use crate::client::{Client, Pipeline, WatchError};
 use crate::format::schema::Version;
 use crate::keys::analysis::{KeyScope, KeySelector};
 use crate::pb::errors;
 use crate::pb::etcdserverpb::watch_create_request::FilterType;
-use crate::pb::etcdserverpb::{RangeRequest, StatusResponse, WatchCreateRequest, WatchResponse};
+use crate::pb::etcdserverpb::{RangeRequest, StatusResponse, WatchCreateRequest};
 use crate::pb::mvccpb::{Event, KeyValue, event::EventType};
 
 /// How often the server is asked whether the watch has caught up.
@@ -72,6 +75,7 @@ pub(super) struct Replay<'a> {
     /// Whether the server may omit the puts.
     omits_puts: bool,
     load: Load,
+    helpers: HelperUsage,
 }
 
 impl<'a> Replay<'a> {
@@ -121,6 +125,7 @@ impl<'a> Replay<'a> {
             is_proxied,
             omits_puts: false,
             load,
+            helpers: HelperUsage::default(),
         })
     }
 
@@ -228,17 +233,30 @@ struct Watch<'a> {
 impl Watch<'_> {
     /// Visits events until `end` is reached, or until a new watch must continue.
     async fn run(&mut self) -> Result<(), AnalysisError> {
-        let Replay { client, selector, load, .. } = self.replay;
-        let mut watcher = client.replay(self.request()).await?;
+        let Replay { client, selector, load, helpers, .. } = self.replay;
+        let request = self.request();
+        let is_filtered = !request.filters.is_empty();
+        let watcher = client.replay(request.clone()).await?;
+        let mut group = WatchGroup::new(request, watcher, self.end, helpers);
+        // A filtered batch hides how many revisions it spans, and the proofs of an old release hold
+        // only for one watcher.
+        if is_filtered || self.counts_passes(&group) {
+            group.forgo_helpers();
+        }
         // The first revision of the current batch, and the number of its revisions.
         let mut first = 0;
         let mut revisions = 0;
         // The number of revisions in the parts of the current response.
         let mut in_response = 0;
         loop {
-            let Some(response) = self.receive(&mut watcher).await? else {
-                self.reached = self.end;
-                return Ok(());
+            let response = match self.receive(&mut group).await? {
+                Received::Events(response) => response,
+                Received::Progress(_) => {
+                    self.reached = self.end;
+                    return Ok(());
+                }
+                Received::Interrupted => return Ok(()),
+                Received::Closed => return Err(AnalysisError::WatchClosed),
             };
             let mut has_full_batch = false;
             for event in response.events {
@@ -265,15 +283,20 @@ impl Watch<'_> {
                 }
             }
             let is_short = !response.fragment && mem::take(&mut in_response) < BATCH_REVISIONS;
-            if is_short && self.replay.notifies_early && !watcher.is_proxied() {
+            if is_short && self.counts_passes(&group) {
                 self.reached = self.reached.max(response.header.unwrap_or_default().revision);
             }
             // Start a new watch after each batch through a proxy. It can merge the watch with that
             // of another client, which silently skips the remaining batches.
-            if self.reached >= self.end || (has_full_batch && watcher.is_proxied()) {
+            if self.reached >= self.end || (has_full_batch && group.first().is_proxied()) {
                 return Ok(());
             }
         }
+    }
+
+    /// Returns whether only a short batch or silent passes can show that `end` is reached.
+    fn counts_passes(&self, group: &WatchGroup<'_>) -> bool {
+        self.part.newest.is_none() && self.replay.notifies_early && !group.first().is_proxied()
     }
 
     fn request(&self) -> WatchCreateRequest {
@@ -288,27 +311,23 @@ impl Watch<'_> {
         request
     }
 
-    /// Waits for events. Returns `None` if a progress notification shows that `end` is reached.
-    async fn receive(&self, watcher: &mut Watcher) -> Result<Option<WatchResponse>, AnalysisError> {
+    /// Waits for events. Returns a progress notification only if it shows that `end` is reached.
+    async fn receive(&self, group: &mut WatchGroup<'_>) -> Result<Received, AnalysisError> {
         let needs_progress = self.part.newest.is_none();
         let key = probe(&self.part.scope).key;
-        let needs_passes = needs_progress && self.replay.notifies_early && !watcher.is_proxied();
-        let mut passes = if needs_passes { PROVING_PASSES } else { 0 };
-        let mut pass = (passes > 0).then(|| Box::pin(watcher.next_sync_pass(key.clone())));
+        let mut passes = if self.counts_passes(group) { PROVING_PASSES } else { 0 };
+        let mut pass = (passes > 0).then(|| Box::pin(group.first().next_sync_pass(key.clone())));
         let mut began = Instant::now();
         let mut deadline = self.replay.client.limit();
         let mut ticks = tokio::time::interval(PROGRESS_INTERVAL);
         loop {
             tokio::select! {
                 biased;
-                response = watcher.next() => {
-                    let response = response?.ok_or(AnalysisError::WatchClosed)?;
-                    if !response.events.is_empty() {
-                        return Ok(Some(response));
-                    }
-                    let revision = response.header.unwrap_or_default().revision;
-                    if needs_progress && passes == 0 && !response.created && revision >= self.end {
-                        return Ok(None);
+                received = group.next() => {
+                    let received = received?;
+                    let Received::Progress(revision) = received else { return Ok(received) };
+                    if needs_progress && passes == 0 && revision >= self.end {
+                        return Ok(received);
                     }
                 }
                 Some(revision) = OptionFuture::from(pass.as_mut()) => {
@@ -317,15 +336,17 @@ impl Watch<'_> {
                     if revision? >= self.end {
                         passes -= 1;
                     }
+                    let watcher = group.first();
                     pass = (passes > 0).then(|| Box::pin(watcher.next_sync_pass(key.clone())));
                 }
                 _ = ticks.tick() => {
                     // Restart the timeout while data arrives, because a large response can take
                     // longer than the timeout on a slow link.
-                    if watcher.take_received_bytes() > MAX_IDLE_BYTES {
+                    if group.take_received_bytes() > MAX_IDLE_BYTES {
                         began = Instant::now();
                         deadline = self.replay.client.limit();
                     }
+                    let watcher = group.first();
                     let is_late = deadline.is_some_and(|deadline| deadline <= Instant::now());
                     let is_stuck = needs_progress && began.elapsed() >= PROXY_TIMEOUT;
                     // Blame the proxy for a timeout too. One with `--namespace` can hide the last
