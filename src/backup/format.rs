@@ -43,6 +43,7 @@ pub(super) mod reason {
     pub(crate) const AUTH_CHANGED: &str = "auth-changed";
     pub(crate) const ENCRYPTION_CHANGED: &str = "encryption-changed";
     pub(crate) const COMPACTED: &str = "compacted";
+    pub(crate) const FAR_BEHIND: &str = "far-behind";
     pub(crate) const HISTORY_CHANGED: &str = "history-changed";
     pub(crate) const CLOCK_STEPPED: &str = "clock-stepped";
     pub(crate) const DAMAGED: &str = "damaged";

@@ -120,7 +120,11 @@ impl<'a> Comparison<'a> {
         }
         let verdict = |is_same| if is_same { Match::Same } else { Match::Different };
         if may_hash {
-            if matches_summary(member, &self.head.state).await? {
+            // The rows after the last hash come from a watch, for which etcd reads all later ones.
+            let hashed = self.head.state.hash.map_or(revision, |hash| hash.revision);
+            let is_costly =
+                hashed < revision && self.recorder.settings.forbids_replay(current - hashed);
+            if !is_costly && matches_summary(member, &self.head.state).await? {
                 return Ok(Match::Same);
             }
             // Old servers cannot hash the compaction revision, and some hashes cannot be reproduced.
@@ -286,6 +290,10 @@ async fn sum_rows(
     after: i64,
     last: i64,
 ) -> Result<Option<u32>, Error> {
+    // Even a watch that is canceled at once can make etcd read its history.
+    if after >= last {
+        return Ok(Some(0));
+    }
     let mut events = member.events(after).await?;
     let mut reached = after;
     let mut crc = 0;

@@ -30,6 +30,8 @@ pub(super) struct Plan {
     /// Set if the server is known to continue an earlier chain.
     pub(super) history: Option<String>,
     pub(super) predecessor: Predecessor,
+    /// The head of a chain that the snapshot must match, if only a sample has vouched for it.
+    pub(super) continued: Option<Header>,
 }
 
 /// How the chain before a new one ends.
@@ -55,7 +57,7 @@ impl Predecessor {
 impl Plan {
     pub(super) fn first() -> Self {
         let predecessor = Predecessor::Ended(None);
-        Self { number: 1, reason: reason::FIRST, history: None, predecessor }
+        Self { number: 1, reason: reason::FIRST, history: None, predecessor, continued: None }
     }
 }
 
@@ -84,7 +86,7 @@ impl BackupRecorder {
             );
         }
         let hash = self.check_against_peers(cluster, member, status, &file, revision).await?;
-        if let Predecessor::Own(head) = &plan.predecessor {
+        if let Some(head) = &plan.continued {
             self.check_unproven(member, &file, &found, head).await?;
         }
         self.discard_unfinished().await;

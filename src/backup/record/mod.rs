@@ -33,7 +33,7 @@
 //! - **Alive means recording.** Health comes from what was stored, not from what was attempted.
 //!   Gaps, changes of history and overdue snapshots are stored in the backup.
 //! - **A backup does not stall the cluster.** By default, a large database is hashed only to check a
-//!   snapshot against two or more other members.
+//!   snapshot against two or more other members. A snapshot job replays no long history.
 //! - The recorder uses one connection to one member.
 //! - The recorder avoids watch fragments, because etcd builds them in quadratic time.
 

@@ -3,6 +3,8 @@
 use std::path::PathBuf;
 use std::time::Duration;
 
+use crate::ops::analysis::MAX_SHORT_REPLAY;
+
 /// The usual [`RecorderSettings::file_size`].
 pub(crate) const FILE_SIZE: usize = 4 << 20;
 
@@ -41,6 +43,12 @@ impl RecorderSettings {
     /// are normal.
     pub(super) fn is_snapshot_job(&self) -> bool {
         self.once && self.full
+    }
+
+    /// Returns whether this run must not make etcd replay that many revisions. A snapshot costs
+    /// etcd far less, and a snapshot job takes one anyway.
+    pub(super) fn forbids_replay(&self, revisions: i64) -> bool {
+        self.is_snapshot_job() && revisions > MAX_SHORT_REPLAY
     }
 }
 

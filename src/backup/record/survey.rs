@@ -121,7 +121,8 @@ impl<C: Cluster> Survey<'_, C> {
             self.accept_new_history(&member, verdict, comparison.obstacle.as_ref(), &end)?;
         }
         let predecessor = Predecessor::Ended(Some(end));
-        let plan = Plan { number: newest.number + 1, reason, history, predecessor };
+        let continued = if reason == reason::FAR_BEHIND { furthest.head.clone() } else { None };
+        let plan = Plan { number: newest.number + 1, reason, history, predecessor, continued };
         Ok(Decision::Record(member, Start::Begin(plan.into())))
     }
 
@@ -267,7 +268,8 @@ impl<C: Cluster> Survey<'_, C> {
         };
         let history = Some(end.origin.history.clone());
         let predecessor = Predecessor::Shared(end);
-        let plan = Plan { number: newest.number + 1, reason, history, predecessor };
+        let plan =
+            Plan { number: newest.number + 1, reason, history, predecessor, continued: None };
         Ok(Decision::Record(member, Start::Begin(plan.into())))
     }
 
@@ -354,6 +356,14 @@ impl<C: Cluster> Survey<'_, C> {
             return Ok(Some(reason::ENCRYPTION_CHANGED));
         }
         let name = chain.name.clone();
+        let backlog = member.revision().await? - state.revision;
+        if recorder.settings.forbids_replay(backlog) {
+            recorder.status.note(&format!(
+                "{name} is not extended, because reading the {backlog} later revisions could \
+                 stall etcd's writes"
+            ));
+            return Ok(Some(reason::FAR_BEHIND));
+        }
         if state.writer.is_none_or(|writer| writer.id != recorder.id)
             && !recorder.request(move |store| has_conditional_writes(&**store, &name)).await?
         {

@@ -22,6 +22,7 @@ use crate::backup::record::source::{
 };
 use crate::backup::record::spool::Entry;
 use crate::backup::record::status::FailedPart;
+use crate::ops::analysis::{MAX_SHORT_REPLAY, long_replay_warning};
 
 /// The longest delay before a new lease is looked up.
 const TICK: Duration = Duration::from_millis(100);
@@ -158,7 +159,10 @@ impl<'a, C: Cluster> ChangeReceiver<'a, C> {
     async fn follow(&mut self) -> Result<(), Error> {
         let link = self.link;
         let member = self.member.clone();
-        self.probe(true).await?;
+        let backlog = self.probe(true).await? - self.batch.revision;
+        if backlog > MAX_SHORT_REPLAY {
+            self.recorder.status.warn(long_replay_warning(backlog));
+        }
         let mut events = member.events(self.batch.revision).await?;
         let mut timer = pin!(sleep_until(Instant::now()));
         let mut finish_at = None;

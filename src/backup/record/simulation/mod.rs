@@ -3,6 +3,7 @@
 //! A run depends only on its seed. A failure prints the seed and the log.
 
 mod cluster;
+mod far_behind;
 mod faults;
 mod keys;
 mod large;

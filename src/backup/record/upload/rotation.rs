@@ -47,6 +47,7 @@ impl Rotation {
             reason,
             history: Some(current.origin.history.clone()),
             predecessor: Predecessor::Own(current.clone()),
+            continued: Some(current.clone()),
         };
         let revision = current.state.revision;
         self.task.spawn_local(async move {
