@@ -81,8 +81,10 @@ impl RangeCursor {
         if !self.is_inside(&end) {
             self.is_done = true;
         } else if end > self.rest.key {
+            if !KeyRange::new(b"", &self.window_end).holds(&end) {
+                self.window_end = self.rest.range_end.clone();
+            }
             self.rest.key = end;
-            self.window_end = self.rest.range_end.clone();
         }
     }
 

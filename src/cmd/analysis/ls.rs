@@ -14,7 +14,7 @@ use crate::cmd::output::{Color, OutputFormat, humanize, table, write_hint};
 use crate::cmd::selection::{Positional, SelectorArgs, warn_empty};
 use crate::cmd::{Mode, Progress};
 use crate::keys::analysis::json::member;
-use crate::keys::analysis::{Fetch, KeyNode, KeySelector, KeySource, KeyTree, SourceError};
+use crate::keys::analysis::{Fetch, KeyNode, KeySelector, KeySource, KeyTree, Level, SourceError};
 
 const PLAIN_PREFIX_HINT: &str = "`ls` takes a directory or a key, and `tree` takes any prefix; for \
                                  keys such as user:1, pass --delimiter :";
@@ -171,13 +171,20 @@ impl<'a> Ls<'a> {
         selector: &KeySelector,
     ) -> Result<Directory, SourceError> {
         let depth = if self.flags.recursive { usize::MAX } else { 1 };
-        let fetch = if self.flags.long { Fetch::Values } else { Fetch::Keys };
+        let delimiter = self.flags.delimiter.as_bytes();
+        let fetch = if self.flags.long {
+            Fetch::Values
+        } else if self.flags.recursive {
+            Fetch::Keys
+        } else {
+            Fetch::Level(Level { prefix: name, delimiter })
+        };
         let mut keys = KeyTree::new(name);
         let mut details: Vec<NodeDetails> = Vec::new();
         let progress = Progress::start(Mode::Native, "reading keys");
         for pair in source.scan(selector, fetch, &|done, total| progress.update(done, total))? {
             let pair = pair?;
-            let added = add_key(&mut keys, &pair.key, self.flags.delimiter.as_bytes(), depth);
+            let added = add_key(&mut keys, &pair.key, delimiter, depth);
             if !self.flags.long {
                 continue;
             }

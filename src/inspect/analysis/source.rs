@@ -1,6 +1,7 @@
 //! Implements [`KeySource`] for a database file, so that queries can run without a server.
 
-use std::collections::HashMap;
+use std::cell::RefCell;
+use std::collections::{HashMap, HashSet};
 use std::sync::OnceLock;
 
 use super::select::{find_deleted, scan_live};
@@ -9,7 +10,7 @@ use crate::base::os::parallel;
 use crate::format::schema::{Bucket, Row};
 use crate::inspect::HistoryError;
 use crate::keys::analysis::{
-    Deletions, Fetch, KeyDeletion, KeyHistory, KeyList, KeySelector, KeySource, OnProgress,
+    Deletions, Fetch, KeyDeletion, KeyHistory, KeyList, KeySelector, KeySource, Level, OnProgress,
     PastValue, Predicate, SourceError, SourceStream,
 };
 use crate::pb::mvccpb::KeyValue;
@@ -58,6 +59,34 @@ impl<'r> FileSource<'r> {
     }
 }
 
+/// The subdirectories in which a scan of one level has found a live key. It skips their other rows.
+struct ListedDirectories<'a> {
+    level: Option<Level<'a>>,
+    names: RefCell<HashSet<Vec<u8>>>,
+}
+
+impl<'a> ListedDirectories<'a> {
+    fn new(fetch: Fetch<'a>) -> Self {
+        let level = if let Fetch::Level(level) = fetch { Some(level) } else { None };
+        Self { level, names: RefCell::default() }
+    }
+
+    fn contain(&self, key: &[u8]) -> bool {
+        let names = self.names.borrow();
+        !names.is_empty() && self.subdirectory(key).is_some_and(|name| names.contains(name))
+    }
+
+    fn add(&self, key: &[u8]) {
+        if let Some(name) = self.subdirectory(key) {
+            self.names.borrow_mut().insert(name.to_vec());
+        }
+    }
+
+    fn subdirectory<'k>(&self, key: &'k [u8]) -> Option<&'k [u8]> {
+        self.level?.subdirectory(key)
+    }
+}
+
 impl KeySource for FileSource<'_> {
     fn revision(&self) -> i64 {
         self.revision
@@ -72,13 +101,15 @@ impl KeySource for FileSource<'_> {
         let mut keys = KeyList::default();
         let mut batch = Vec::new();
         let first_half = |done, total| progress(done, 2 * total);
+        let listed = ListedDirectories::new(fetch);
         scan_live(
             self.rows,
-            |key| selector.contains(key),
+            |key| !listed.contain(key) && selector.contains(key),
             self.revision,
             &first_half,
             |row| {
                 let Fetch::Matching(accepts) = fetch else {
+                    listed.add(row.kv.key);
                     keys.push(row.kv.key, RowId::of(row));
                     return Ok(());
                 };
@@ -96,7 +127,7 @@ impl KeySource for FileSource<'_> {
         let total = ids.len() as u64;
         Ok(Box::new(ids.into_iter().zip(total..).map(move |(id, done)| {
             progress(done, 2 * total);
-            Ok(if matches!(fetch, Fetch::Keys) {
+            Ok(if fetch.is_keys_only() {
                 self.rows.pair_without_value(id)?
             } else {
                 self.rows.pair(id)?

@@ -5,7 +5,7 @@ use std::io;
 
 use bytes::Bytes;
 
-use super::{KeySelector, NO_PROGRESS, OnProgress};
+use super::{KeySelector, Level, NO_PROGRESS, OnProgress};
 use crate::pb::mvccpb::{Event, KeyValue};
 
 /// A failed analysis.
@@ -36,6 +36,8 @@ pub(crate) type Predicate<'a> = &'a (dyn Fn(&[u8], &[u8], i64) -> bool + Sync);
 pub(crate) enum Fetch<'a> {
     /// Pairs with empty values. A cluster may also omit their leases.
     Keys,
+    /// Like `Keys`, but one key inside each subdirectory is enough. A source may return more.
+    Level(Level<'a>),
     Values,
     /// Only the pairs that the predicate accepts. The predicate sees each selected key once, in any
     /// order and possibly on several threads.
@@ -43,10 +45,14 @@ pub(crate) enum Fetch<'a> {
 }
 
 impl Fetch<'_> {
+    pub(crate) fn is_keys_only(self) -> bool {
+        matches!(self, Self::Keys | Self::Level(_))
+    }
+
     /// Returns what a scan yields for a selected pair.
     pub(crate) fn apply(self, pair: KeyValue) -> Option<KeyValue> {
         match self {
-            Self::Keys => Some(KeyValue { value: Default::default(), ..pair }),
+            Self::Keys | Self::Level(_) => Some(KeyValue { value: Default::default(), ..pair }),
             Self::Values => Some(pair),
             Self::Matching(accepts) => {
                 accepts(&pair.key, &pair.value, pair.mod_revision).then_some(pair)

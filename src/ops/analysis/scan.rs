@@ -2,10 +2,11 @@
 
 use std::collections::VecDeque;
 
+use bytes::Bytes;
 use prost::Message;
 
 use crate::client::{Client, Code, Error, MAX_IN_FLIGHT, Pipeline, RangeCursor};
-use crate::keys::analysis::{KeyScope, KeySelector, OnProgress};
+use crate::keys::analysis::{KeyScope, KeySelector, Level, OnProgress};
 use crate::pb::errors;
 use crate::pb::etcdserverpb::{RangeRequest, RangeResponse};
 use crate::pb::mvccpb::KeyValue;
@@ -21,6 +22,12 @@ const MAX_PAGE_KEYS: usize = 10_000;
 /// The key limit of the requests that discover which Kubernetes resources exist. One response can
 /// cover many resources that have few keys.
 const DISCOVERY_KEYS: i64 = 250;
+/// The most keys that a scan of one level requests for each key that it needed of the last page.
+/// etcd before 3.7 loads the value of every key that it returns.
+const LEVEL_GROWTH: i64 = 32;
+/// Each page of a level is this many keys longer than the last. That bounds the requests for many
+/// small subdirectories, each of which makes etcd count the remaining keys.
+const LEVEL_STEP: i64 = 8;
 
 pub(crate) fn range_of(scope: &KeyScope) -> RangeRequest {
     match scope {
@@ -148,6 +155,9 @@ pub(super) struct Scan<'a> {
     is_started: bool,
     /// The number of keys that fit in a page, judging by the last one.
     fitting: usize,
+    /// The number of pages that a scan of one level has read, and of keys that it needed of the last.
+    level_pages: i64,
+    needed: i64,
     /// The first pages of the next ranges. `None` stands for a range that the user may not read.
     first_pages: VecDeque<Option<RangeResponse>>,
     pipeline: Pipeline,
@@ -173,6 +183,8 @@ impl<'a> Scan<'a> {
             cursors,
             is_started: false,
             fitting: FIRST_PAGES_KEYS,
+            level_pages: 0,
+            needed: 1,
             first_pages: VecDeque::new(),
             pipeline: Pipeline::default(),
             done: 0,
@@ -182,9 +194,45 @@ impl<'a> Scan<'a> {
 
     /// Returns the next page in key order. A page can be empty.
     pub(super) async fn next_page(&mut self) -> Result<Option<Vec<KeyValue>>, Error> {
+        self.next_page_up_to(i64::MAX).await
+    }
+
+    /// Like [`Self::next_page`], but skips the rest of a subdirectory that has had a selected key.
+    pub(super) async fn next_page_of(
+        &mut self,
+        level: Level<'_>,
+        selector: &KeySelector,
+    ) -> Result<Option<Vec<KeyValue>>, Error> {
+        let limit = self.needed * LEVEL_GROWTH + self.level_pages * LEVEL_STEP;
+        let Some(mut page) = self.next_page_up_to(limit).await? else { return Ok(None) };
+        if page.is_empty() {
+            return Ok(Some(page));
+        }
+        let received = page.len();
+        let mut listed: Option<Bytes> = None;
+        page.retain(|pair| {
+            if listed.as_ref().is_some_and(|name| pair.key.starts_with(name)) {
+                return false;
+            }
+            let name = level.subdirectory(&pair.key).filter(|_| selector.contains(&pair.key));
+            listed = name.map(|name| pair.key.slice_ref(name));
+            true
+        });
+        if let (Some(name), Some(cursor)) = (listed, self.cursors.last_mut()) {
+            cursor.skip_prefix(&name);
+        }
+        self.level_pages += 1;
+        // A page can also be short because the cursor's window has ended.
+        if page.len() < received || page.len() as i64 > self.needed {
+            self.needed = page.len() as i64;
+        }
+        Ok(Some(page))
+    }
+
+    async fn next_page_up_to(&mut self, keys: i64) -> Result<Option<Vec<KeyValue>>, Error> {
         let Some(cursor) = self.cursors.last() else { return Ok(None) };
         let limit = if self.is_started { self.fitting as i64 } else { FIRST_PAGE_KEYS };
-        let Some(request) = cursor.request(limit) else {
+        let Some(request) = cursor.request(limit.min(keys)) else {
             self.cursors.pop();
             self.is_started = false;
             return Ok(Some(Vec::new()));

@@ -152,13 +152,16 @@ impl KeySource for ClusterSource<'_> {
     ) -> Result<SourceStream<'a, KeyValue>, SourceError> {
         let options = RangeRequest {
             revision: self.revision,
-            keys_only: matches!(fetch, Fetch::Keys),
+            keys_only: fetch.is_keys_only(),
             serializable: self.serializable,
             ..RangeRequest::default()
         };
         let scan = Scan::begin(&self.client, selector, &options, progress);
         let mut scan = self.runtime.block_on(scan)?;
-        let pairs = batches(move || self.runtime.block_on(scan.next_page()));
+        let pairs = batches(move || match fetch {
+            Fetch::Level(level) => self.runtime.block_on(scan.next_page_of(level, selector)),
+            _ => self.runtime.block_on(scan.next_page()),
+        });
         let has_filter = selector.has_filter();
         Ok(Box::new(pairs.filter_map(move |pair| match pair {
             Err(error) => Some(Err(error)),

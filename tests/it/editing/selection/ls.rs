@@ -46,3 +46,25 @@ fn recursive_listing_has_a_key_of_any_depth() {
     let etcd = EmbeddedServer::with(&format!("{key}=x"));
     assert_eq!(etcd.ok("ekctl ls -r").lines().last(), Some(&*key));
 }
+
+/// The pages end inside and between the subdirectories. `-l` reads every key.
+#[test]
+fn skipped_subdirectories_hide_no_name() {
+    let mut keys = Vec::new();
+    for (number, size) in [40, 1, 0, 150, 3, 0, 0, 90, 31, 300, 2].into_iter().enumerate() {
+        keys.extend(["", "/", ".", "x"].map(|end| format!("/d/{number}{end}=v")));
+        keys.extend((0..size).map(|inner| format!("/d/{number}/{}/{inner}=v", inner % 3)));
+    }
+    let etcd = EmbeddedServer::with(&keys.join(" "));
+    etcd.ok("ekctl del /d/3/ --prefix --yes; ekctl del /d/7/; ekctl snapshot save a.db");
+    let names = |script: String| {
+        let entries = etcd.json(&format!("{script} -w json"))["entries"].take();
+        let entries = entries.as_array().unwrap().iter();
+        Vec::from_iter(entries.map(|it| (it["name"].clone(), it["directory"].clone())))
+    };
+    for arguments in ["", "/d", "/d --rev 600", "/d --glob '**/2/8?'", "/d/ --delimiter /1"] {
+        let expected = names(format!("ekctl ls -l {arguments}"));
+        assert_eq!(names(format!("ekctl ls {arguments}")), expected, "{arguments}");
+        assert_eq!(names(format!("ekutl ls {arguments} a.db")), expected, "{arguments}");
+    }
+}
