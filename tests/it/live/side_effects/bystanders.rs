@@ -11,6 +11,7 @@ use etcdkit::client::{Client, Identity, Watcher};
 use etcdkit::pb::etcdserverpb::{
     LeaseGrantRequest, LeaseTimeToLiveRequest, PutRequest, RangeRequest,
 };
+use futures_util::stream::{self, StreamExt as _};
 
 use crate::support::client::client_of;
 use crate::support::requests::{put, watch};
@@ -21,6 +22,9 @@ pub(super) const MARK_KEY: &str = "/by/mark";
 /// The ID of the lease that the writer renews. It holds the lock `/by/lock`.
 pub(super) const RENEWED_LEASE: i64 = 0xa1;
 const IDLE_LEASE: i64 = 0xa2;
+
+/// The length of the uncompacted history before the first row. A snapshot job replays up to 10,000.
+pub(super) const OLD_REVISIONS: i64 = 10_001;
 
 const PATIENCE: Duration = Duration::from_secs(120);
 /// The recorder hashes when it connects, for its snapshot, and when it ends.
@@ -73,6 +77,12 @@ impl Bystanders {
         }
         let watcher = clients[2].watch(watch(WRITER_KEY, 1)).await.unwrap();
         Self { clients, watcher, unseen: BTreeSet::new() }
+    }
+
+    /// Writes [`OLD_REVISIONS`] revisions.
+    pub(super) async fn write_old_history(&self) {
+        let puts = stream::iter(0..OLD_REVISIONS).map(|_| self.clients[0].put(put("/by/old", "")));
+        puts.buffer_unordered(200).for_each(async |reply| drop(reply.unwrap())).await;
     }
 
     /// Writes and renews until `is_done`, and returns the failures as effects.

@@ -8,6 +8,8 @@ use super::scene::{Run, Variant};
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Class {
     Read,
+    /// Like `Read`, but it may watch from far in the past.
+    Search,
     Check,
     AccountRead,
     /// The rows of this class write only below `/t/`.
@@ -17,6 +19,9 @@ pub(super) enum Class {
     /// The row names the one change with [`Row::does`].
     Admin,
 }
+
+/// etcd reads all later revisions for each batch of such a watch, while its writes wait.
+pub(super) const OLD_WATCH: &str = "watches from far in the past";
 
 const ALWAYS_ALLOWED: &[&str] = &[
     "calls *",
@@ -31,6 +36,7 @@ impl Class {
     fn allowed(self) -> &'static [&'static str] {
         match self {
             Self::Read => &[],
+            Self::Search => &[OLD_WATCH],
             Self::Check | Self::Admin => &["appends alarm list"],
             Self::AccountRead => &[
                 "appends auth_status",

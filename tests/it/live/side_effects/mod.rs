@@ -5,7 +5,7 @@
 //! | `rows` | The command lines. A new command needs a row there. |
 //! | `classes` | What each class may do, and the exceptions |
 //! | `scene` | The members, and how a row is run and interrupted |
-//! | `relay` | Records the requests to the client ports |
+//! | `relay` | Records the requests to the client ports, and where each watch starts |
 //! | `bystanders` | The other clients, and the state that they see |
 //! | `raft_log` | The entries that each command has appended |
 //!

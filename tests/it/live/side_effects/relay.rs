@@ -6,14 +6,25 @@ use std::net::SocketAddr;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
+use bytes::Bytes;
+use etcdkit::pb::etcdserverpb::WatchRequest;
+use etcdkit::pb::etcdserverpb::watch_request::RequestUnion;
 use http::{Request, Response, Version};
+use http_body_util::BodyExt as _;
+use http_body_util::combinators::BoxBody;
 use hyper::body::Incoming;
 use hyper::client::conn::{http1, http2};
 use hyper::service::service_fn;
 use hyper_util::rt::{TokioExecutor, TokioIo};
 use hyper_util::server::conn::auto;
+use prost::Message as _;
 use tokio::net::{TcpListener, TcpStream};
 use tokio::sync::{OnceCell, watch};
+
+use super::bystanders::OLD_REVISIONS;
+use super::classes::OLD_WATCH;
+
+type Body = BoxBody<Bytes, hyper::Error>;
 
 /// How long a hash stays in flight, so that two hashes that are sent together overlap.
 const HASH_DELAY: Duration = Duration::from_millis(100);
@@ -80,7 +91,7 @@ impl Relays {
     }
 
     async fn forward(
-        &self,
+        self: Arc<Self>,
         request: Request<Incoming>,
         upstream: &Upstream,
     ) -> io::Result<Response<Incoming>> {
@@ -88,12 +99,16 @@ impl Relays {
         let content_type = request.headers().get("content-type");
         if !content_type.is_some_and(|it| it.as_bytes().starts_with(b"application/grpc")) {
             self.record(format!("requests {path}"));
-            return upstream.send(request).await;
+            return upstream.send(request.map(Incoming::boxed)).await;
         }
         let rpc = path.rsplit('/').next().unwrap_or_default();
         self.record(format!("calls {rpc}"));
         let _in_flight = if rpc.starts_with("Hash") { Some(self.begin_hash().await) } else { None };
-        let reply = upstream.send(request).await;
+        let inspect = |body: Incoming| match rpc {
+            "Watch" => Arc::clone(&self).inspect_watches(body),
+            _ => body.boxed(),
+        };
+        let reply = upstream.send(request.map(inspect)).await;
         let is_held = self.hold.send_if_modified(|hold| {
             let is_awaited = matches!(*hold, Hold::Awaits(awaited) if awaited == rpc);
             if is_awaited {
@@ -105,6 +120,27 @@ impl Relays {
             let _ = self.hold.subscribe().wait_for(|hold| *hold != Hold::Holds).await;
         }
         reply
+    }
+
+    /// Records each watch that starts before the middle of the old history.
+    fn inspect_watches(self: Arc<Self>, requests: Incoming) -> Body {
+        let mut buffer = Vec::new();
+        let inspected = requests.map_frame(move |frame| {
+            buffer.extend(frame.data_ref().into_iter().flatten());
+            while let Some((&[_, a, b, c, d], rest)) = buffer.split_first_chunk()
+                && let Some(message) = rest.get(..u32::from_be_bytes([a, b, c, d]) as usize)
+            {
+                let request = WatchRequest::decode(message).unwrap().request_union;
+                if let Some(RequestUnion::CreateRequest(watch)) = request
+                    && (1..OLD_REVISIONS / 2).contains(&watch.start_revision)
+                {
+                    self.record(OLD_WATCH.to_owned());
+                }
+                buffer.drain(..5 + message.len());
+            }
+            frame
+        });
+        inspected.boxed()
     }
 
     async fn begin_hash(&self) -> Arc<()> {
@@ -124,11 +160,11 @@ impl Relays {
 /// The member's side of one client connection.
 struct Upstream {
     member: SocketAddr,
-    http2: OnceCell<http2::SendRequest<Incoming>>,
+    http2: OnceCell<http2::SendRequest<Body>>,
 }
 
 impl Upstream {
-    async fn send(&self, request: Request<Incoming>) -> io::Result<Response<Incoming>> {
+    async fn send(&self, request: Request<Body>) -> io::Result<Response<Incoming>> {
         if request.version() != Version::HTTP_2 {
             let handshake = http1::handshake(self.connect().await?);
             let (mut sender, connection) = handshake.await.map_err(io::Error::other)?;

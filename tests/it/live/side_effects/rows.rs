@@ -3,7 +3,8 @@
 //! To add a command, add a line to the list of its class. A long command also needs a row that is
 //! interrupted.
 
-use super::classes::Class::{AccountRead, Admin, Check, Read, Scratch, Write};
+use super::classes::Class::{AccountRead, Admin, Check, Read, Scratch, Search, Write};
+use super::classes::OLD_WATCH;
 use super::row::Interrupt::{AtRpc, When};
 use super::row::{Need, Row};
 
@@ -21,7 +22,8 @@ pub(super) const SEED: &str = r#"
     for user in root app; do ETCDCTL_ENDPOINTS=${ALL##*,} real user add $user:pw; real role add $user; done
     real user grant-role root root
     [ -z "$HAS_PASSWORD" ] || real auth enable
-    ekctl snapshot save seed.db; mkdir snapshots; cp seed.db snapshots"#;
+    ekctl snapshot save seed.db; mkdir snapshots; cp seed.db snapshots
+    ekctl backup run nightly --once --full"#;
 
 const TWO_KEYS: &str = "ekctl put /t/a 1; ekctl put /t/b 2";
 const HAS_OUTPUT: &str = "test -s \"$OUT\"";
@@ -30,6 +32,7 @@ const NEW_LEASE: &[&str] = &["appends lease_grant", "leaves a lease"];
 pub(super) fn all() -> Vec<Row> {
     let groups = [
         readers(),
+        searches(),
         long_readers(),
         local_commands(),
         checks(),
@@ -48,12 +51,11 @@ fn readers() -> Vec<Row> {
     let mut rows = Read.rows(
         "ekctl",
         "get /app/ --prefix
-         get /app/ --prefix --deleted
          ls /app
          tree
          grep v1
-         history /app/k1
          history --last 5
+         history /app/k1 --last 2
          diff seed.db --prefix /app/
          top
          wait /app/k1
@@ -85,6 +87,17 @@ fn readers() -> Vec<Row> {
         Read.row("ekctl snapshot save live.db").does(&["creates live.db"]),
     ]);
     rows
+}
+
+fn searches() -> Vec<Row> {
+    let rows = Search.rows(
+        "ekctl",
+        "get /app/ --prefix --deleted
+         export /app/ --deleted
+         history /app/k1
+         watch /app/k1 --rev 2 --count 1",
+    );
+    rows.into_iter().map(|row| row.does(&[OLD_WATCH])).collect()
 }
 
 fn long_readers() -> Vec<Row> {
@@ -178,6 +191,7 @@ fn account_readers() -> Vec<Row> {
             .row("ekctl auth apply auth.yaml --dry-run")
             .after("ekctl auth export >auth.yaml"),
         AccountRead.row("ekctl auth apply auth.yaml"),
+        AccountRead.row("ekctl backup run nightly --once --full").does(&["creates nightly*"]),
         AccountRead.row("ekctl backup run backup --once").does(&["creates backup*"]),
         AccountRead.row("ekctl backup run backup --once").may(&["creates backup*"]),
         AccountRead

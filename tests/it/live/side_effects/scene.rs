@@ -113,8 +113,10 @@ impl Scene {
         fs::write(scene.path("work/m2.env"), on_node).unwrap();
         let endpoints = Vec::from_iter(scene.servers.iter().map(|it| it.endpoint.clone()));
         scene.prepare("retry real put /app/k0 v0").await;
-        scene.bystanders = Some(Bystanders::connect(&endpoints).await);
+        let bystanders = Bystanders::connect(&endpoints).await;
         scene.prepare(rows::SEED).await;
+        bystanders.write_old_history().await;
+        scene.bystanders = Some(bystanders);
         scene
     }
 
