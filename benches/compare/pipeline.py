@@ -17,9 +17,12 @@ FRAME_HEADER = struct.Struct(">IBI")
 FIRST_HEADERS = b"\x83\x86\x44\x14/etcdserverpb.KV/Put\x41\x09localhost\x5f\x10application/grpc\x40\x02te\x08trailers"
 LATER_HEADERS = b"\x83\x86\xc1\xc0\xbf\xbe"
 
-# A gRPC message with a key of 16 digits and a value of 256 bytes.
-PUT = b"\0\0\0\x01\x15\x0a\x10%016d\x12\x80\x02" + b"v" * 256
-PUT_BYTES = len(PUT % 0)
+
+def put_template(value_bytes: int) -> bytes:
+    """Returns a gRPC message with a place for a key of 16 digits. The value has 128 to 16,000 bytes."""
+    length = bytes([value_bytes & 127 | 128, value_bytes >> 7]).replace(b"%", b"%%")
+    size = (21 + value_bytes).to_bytes(4).replace(b"%", b"%%")
+    return b"\0" + size + b"\x0a\x10%016d\x12" + length + b"v" * value_bytes
 
 
 def frame(kind: int, flags: int, stream: int, payload: bytes) -> bytes:
@@ -27,7 +30,9 @@ def frame(kind: int, flags: int, stream: int, payload: bytes) -> bytes:
 
 
 class Connection:
-    def __init__(self, port: int, streams: int) -> None:
+    def __init__(self, port: int, streams: int, value_bytes: int) -> None:
+        self.put = put_template(value_bytes)
+        self.put_bytes = len(self.put % 0)
         self.socket = socket.create_connection(("127.0.0.1", port))
         self.socket.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
         self.free_streams = streams
@@ -41,13 +46,13 @@ class Connection:
     def send(self, keys: Iterator[int]) -> None:
         """Starts as many puts as the free streams and the window allow."""
         frames = []
-        for _, key in zip(range(min(self.free_streams, self.window // PUT_BYTES)), keys, strict=False):
+        for _, key in zip(range(min(self.free_streams, self.window // self.put_bytes)), keys, strict=False):
             stream = self.next_stream
             frames.append(frame(HEADERS, END_HEADERS, stream, FIRST_HEADERS if stream == 1 else LATER_HEADERS))
-            frames.append(frame(DATA, END_STREAM, stream, PUT % key))
+            frames.append(frame(DATA, END_STREAM, stream, self.put % key))
             self.next_stream += 2
         self.free_streams -= len(frames) // 2
-        self.window -= len(frames) // 2 * PUT_BYTES
+        self.window -= len(frames) // 2 * self.put_bytes
         self.socket.sendall(b"".join(frames))
 
     def receive(self) -> int:
@@ -70,7 +75,8 @@ class Connection:
                 self.window += int.from_bytes(data[at + 9 : end])
             elif kind in (SETTINGS, PING) and not flags & ACK:
                 self.socket.sendall(frame(kind, ACK, 0, data[at + 9 : end] if kind == PING else b""))
-            elif kind in (RST_STREAM, GOAWAY):
+            # etcd can reset a stream without an error after it has replied.
+            elif kind == GOAWAY or (kind == RST_STREAM and any(data[at + 9 : end])):
                 raise SystemExit(f"the server sent a frame of type {kind}: {data[at + 9 : end]!r}")
             at = end
         self.unread = data[at:]
@@ -80,8 +86,13 @@ class Connection:
 
 def puts_per_second(port: int, total: int, connections: int, streams: int) -> float:
     """Writes 100,000 keys in turn, with `streams` concurrent puts on each connection."""
-    keys = (number % 100_000 for number in range(total))
-    links = [Connection(port, streams) for _ in range(connections)]
+    return total / put_all(port, [number % 100_000 for number in range(total)], connections, streams)
+
+
+def put_all(port: int, numbers: list[int], connections: int, streams: int, value_bytes: int = 256) -> float:
+    """Writes the key of each number, and returns the seconds that this took."""
+    keys, total = iter(numbers), len(numbers)
+    links = [Connection(port, streams, value_bytes) for _ in range(connections)]
     start = time.perf_counter()
     with selectors.DefaultSelector() as selector:
         for link in links:
@@ -97,4 +108,4 @@ def puts_per_second(port: int, total: int, connections: int, streams: int) -> fl
         link.socket.close()
     if sum(link.replies for link in links) < total:
         raise SystemExit("some puts failed")
-    return total / seconds
+    return seconds
