@@ -15,6 +15,7 @@ use crate::cmd::selection::{Positional, SelectorArgs, warn_empty};
 use crate::cmd::{Mode, Progress};
 use crate::keys::analysis::json::member;
 use crate::keys::analysis::{Fetch, KeyNode, KeySelector, KeySource, KeyTree, Level, SourceError};
+use crate::ops::analysis::is_denied;
 
 const PLAIN_PREFIX_HINT: &str = "`ls` takes a directory or a key, and `tree` takes any prefix; for \
                                  keys such as user:1, pass --delimiter :";
@@ -134,11 +135,16 @@ impl<'a> Ls<'a> {
         for prefix in prefixes {
             let name = self.flags.as_directory(&prefix);
             let selector = narrowed_like(&self.typed, vec![name.clone()], Vec::new());
-            let mut directory = self.read_directory(source, &name, &selector)?;
             // As with files, a name that is no directory lists itself.
-            if directory.is_empty() && name != prefix && self.typed.contains(&prefix) {
-                directory = self.read_directory(source, &prefix, &KeySelector::key(&prefix))?;
-            }
+            let directory = match self.read_directory(source, &name, &selector) {
+                Ok(empty) if empty.is_empty() && name != prefix => {
+                    self.read_own_key(source, &prefix)?.unwrap_or(empty)
+                }
+                Err(error) if is_denied(&error) => {
+                    self.read_own_key(source, &prefix)?.ok_or(error)?
+                }
+                directory => directory?,
+            };
             if directory.is_empty() {
                 warn_empty(&selector);
                 if name != prefix {
@@ -161,6 +167,32 @@ impl<'a> Ls<'a> {
         leases.dedup();
         let ttls = leases.iter().copied().zip(ttls(&leases)?).collect();
         Ok(Listing { flags: self.flags, directories, ttls })
+    }
+
+    /// Returns the keys that are listed if their directories are empty or denied.
+    pub(crate) fn own_keys(&self) -> impl Iterator<Item = KeySelector> {
+        self.typed.prefixes().iter().filter_map(|prefix| self.own_key(prefix))
+    }
+
+    fn own_key(&self, prefix: &[u8]) -> Option<KeySelector> {
+        if prefix.is_empty() || !self.typed.contains(prefix) {
+            return None;
+        }
+        Some(KeySelector::key(prefix))
+    }
+
+    /// Returns `None` unless `prefix` is a key that the user may read.
+    fn read_own_key(
+        &self,
+        source: &dyn KeySource,
+        prefix: &[u8],
+    ) -> Result<Option<Directory>, SourceError> {
+        let Some(selector) = self.own_key(prefix) else { return Ok(None) };
+        match self.read_directory(source, prefix, &selector) {
+            Err(error) if is_denied(&error) => Ok(None),
+            Ok(key) if key.is_empty() => Ok(None),
+            key => key.map(Some),
+        }
     }
 
     /// Reads the keys of `selector`, which all start with `name`.

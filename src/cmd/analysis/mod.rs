@@ -38,7 +38,7 @@ pub(crate) use history::{HistoryFlags, HistoryStyle, HistoryView, WalOnlyChange}
 pub(crate) use key_file::{ChecksumArgs, key_file_hint, may_be_error_message, misnamed_map};
 pub(crate) use kubernetes::{KubernetesArgs, KubernetesPrinter};
 pub(crate) use live_top::LiveTop;
-pub(crate) use ls::LsFlags;
+pub(crate) use ls::{Ls, LsFlags};
 pub(crate) use out_file::{OutFile, reject_age_name};
 pub(crate) use tally::note;
 pub(crate) use tree::TreeFlags;

@@ -27,4 +27,4 @@ pub(crate) use leases::granted_ttls;
 pub(crate) use load::{LongReplay, MAX_SHORT_REPLAY, long_replay_warning};
 pub(crate) use merged_watch::MergedWatch;
 pub(crate) use scan::{may_read, range_of, readable_scopes, scopes_to_watch};
-pub(crate) use source::ClusterSource;
+pub(crate) use source::{ClusterSource, is_denied};

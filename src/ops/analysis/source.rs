@@ -16,6 +16,7 @@ use crate::keys::analysis::{
     Deletions, Fetch, KeyHistory, KeyScope, KeySelector, KeySource, OnProgress, Recent,
     SourceError, SourceStream,
 };
+use crate::pb::errors;
 use crate::pb::etcdserverpb::{RangeRequest, ResponseHeader};
 use crate::pb::mvccpb::{Event, KeyValue};
 
@@ -29,6 +30,12 @@ impl From<Error> for SourceError {
     fn from(error: Error) -> Self {
         AnalysisError::Rpc(error).into()
     }
+}
+
+/// Returns whether a cluster has denied the read.
+pub(crate) fn is_denied(error: &SourceError) -> bool {
+    let SourceError::Read(error) = error else { return false };
+    matches!(error.downcast_ref(), Some(AnalysisError::Rpc(it)) if it.is(errors::PERMISSION_DENIED))
 }
 
 #[derive(Debug)]

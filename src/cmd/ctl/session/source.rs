@@ -4,8 +4,7 @@ use super::CtlSession;
 use crate::cmd::ctl::commands::export::explain;
 use crate::cmd::{Error, Exit};
 use crate::keys::analysis::{KeySelector, SourceError};
-use crate::ops::analysis::{AnalysisError, ClusterSource, readable_keys};
-use crate::pb::errors;
+use crate::ops::analysis::{ClusterSource, is_denied, readable_keys};
 
 impl CtlSession {
     /// Opens the cluster at a revision. 0 means the current one.
@@ -21,9 +20,7 @@ impl CtlSession {
     /// Like [`CtlSession::explain`]. If permission was denied, it names the keys that were selected
     /// and the keys that the user can read.
     pub(crate) fn explain_read(&self, error: SourceError, selector: &KeySelector) -> Error {
-        let is_denied = matches!(&error, SourceError::Read(error)
-            if matches!(error.downcast_ref(), Some(AnalysisError::Rpc(error))
-                if error.is(errors::PERMISSION_DENIED)));
+        let is_denied = is_denied(&error);
         let failure = self.explain(error);
         if !is_denied {
             return failure;

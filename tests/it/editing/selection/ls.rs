@@ -1,6 +1,6 @@
 //! What `ekctl ls` and `ekutl ls` list.
 
-use crate::editing::harness::EmbeddedServer;
+use crate::editing::harness::{EmbeddedServer, on_ekd};
 
 #[test]
 fn both_tools_list_full_names() {
@@ -67,4 +67,26 @@ fn skipped_subdirectories_hide_no_name() {
         assert_eq!(names(format!("ekctl ls {arguments}")), expected, "{arguments}");
         assert_eq!(names(format!("ekutl ls {arguments} a.db")), expected, "{arguments}");
     }
+}
+
+#[test]
+fn user_needs_permission_for_either_the_directory_or_the_key() {
+    on_ekd(|run| {
+        run("ekctl put /empty v; ekctl put /key v; ekctl put /key/hidden v; ekctl put /key-dir/a v
+            ekctl user add root:pw; ekctl user add u:pw; ekctl role add r; ekctl user grant-role u r
+            for it in /key /absent '/empty/ --prefix' '/key-dir/ --prefix'; do
+                ekctl role grant-permission r read $it
+            done
+            ekctl auth enable")
+        .ok();
+        let ls = |arguments: &str| run(&format!("ekctl --user u:pw ls {arguments}"));
+        assert_eq!(ls("/empty").warns("no keys match").ok(), "");
+        assert_eq!(ls("/key").ok(), "/key\n");
+        assert_eq!(ls("/key /key-dir").ok(), "/key\n/key-dir/a\n");
+        for denied in ["/absent", "/other", "/key/"] {
+            let prefix = denied.trim_end_matches('/');
+            ls(denied).exits(1).warns(&format!("read permission for the prefix \"{prefix}/\""));
+        }
+        ls("--exact-key /empty").exits(1).warns("permission denied");
+    });
 }
