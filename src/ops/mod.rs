@@ -7,7 +7,6 @@ pub(crate) mod auth;
 pub(crate) mod defrag;
 pub(crate) mod edit;
 pub(crate) mod hashing;
-pub(crate) mod kept_snapshot;
 pub(crate) mod leadership;
 pub(crate) mod membership;
 pub(crate) mod mirror;

@@ -3,7 +3,9 @@
 use std::collections::BTreeMap;
 use std::io::Read;
 use std::path::Path;
-use std::sync::Arc;
+use std::sync::{Arc, LazyLock};
+
+use regex::Regex;
 
 use super::directory::Directory;
 #[cfg(feature = "s3")]
@@ -25,12 +27,30 @@ pub(crate) fn is_url(location: &Path) -> bool {
     split_url(location).is_some()
 }
 
+/// Fails for a path that would create a local entry with a name such as `user@host:` or `s3:`.
+pub(crate) fn reject_remote_path(location: &Path) -> Result<(), Error> {
+    // A digit after the colon is a time, as in `etcd@10:30`.
+    static REMOTE: LazyLock<Regex> =
+        LazyLock::new(|| Regex::new(r"^(.+:~?$|(s3|.+@[^:]+):\D)").expect("the pattern is valid"));
+    let first = Path::new(location.iter().next().unwrap_or_default());
+    if is_url(location) || !REMOTE.is_match(&first.to_string_lossy()) || first.exists() {
+        return Ok(());
+    }
+    // The message omits the location, which may contain a password.
+    Err(Error::invalid(
+        Diagnostic::new("a location of the form HOST:PATH or SCHEME:/PATH is not supported").hint(
+            "use a local path or s3://BUCKET/PATH; for a local name with a colon, put ./ first",
+        ),
+    ))
+}
+
 /// Opens a location without accessing it.
 pub(crate) fn open(
     location: &Path,
     environment: &StorageEnvironment,
 ) -> Result<Arc<dyn BackupStore>, Error> {
     let Some((scheme, rest)) = split_url(location) else {
+        reject_remote_path(location)?;
         return Ok(Arc::new(Directory(location.to_owned())));
     };
     if scheme != "s3" {

@@ -7,7 +7,7 @@ mod s3;
 mod store;
 
 pub(super) use location::open;
-pub(crate) use location::{RemoteFile, StorageEnvironment, is_url};
+pub(crate) use location::{RemoteFile, StorageEnvironment, is_url, reject_remote_path};
 #[cfg(all(test, feature = "s3"))]
 pub(super) use s3::unknown_session;
 #[cfg(feature = "s3")]

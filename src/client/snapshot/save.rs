@@ -70,6 +70,29 @@ pub enum SaveError {
     Rename { part: PathBuf, path: PathBuf, source: io::Error },
 }
 
+/// A verified and synced snapshot that is not yet at its path. Dropping it removes the file.
+pub(crate) struct DownloadedSnapshot {
+    file: AtomicFile,
+    /// The size of the file, after any compression and encryption.
+    pub(crate) size: u64,
+    part: PathBuf,
+    path: PathBuf,
+    saved: Saved,
+}
+
+impl DownloadedSnapshot {
+    /// Renames the file to its path.
+    pub(crate) fn publish(self) -> Result<Saved, SaveError> {
+        let Self { mut file, part, path, saved, .. } = self;
+        if let Err(source) = file.rename() {
+            return Err(SaveError::Rename { part, path, source });
+        }
+        let directory = parent_of(&path).display();
+        let unsynced = file.sync_directory().err().map(|error| format!("{directory}: {error}"));
+        Ok(Saved { unsynced, ..saved })
+    }
+}
+
 impl Client {
     /// Saves a member's database to `path`, and calls `progress` at each step.
     ///
@@ -85,38 +108,36 @@ impl Client {
     pub async fn save_snapshot(
         &self,
         path: &Path,
-        progress: impl FnMut(Saving<'_>),
+        mut progress: impl FnMut(Saving<'_>),
     ) -> Result<Saved, SaveError> {
-        self.save_compressed_snapshot(path, None, &Recipients::default(), progress).await
+        let recipients = Recipients::default();
+        let saved =
+            self.download_snapshot(path, None, &recipients, &mut progress).await?.publish()?;
+        progress(Saving::Saved);
+        Ok(saved)
     }
 
-    /// Like [`Client::save_snapshot`], with optional compression and encryption.
-    pub(crate) async fn save_compressed_snapshot(
+    /// The first part of [`Client::save_snapshot`], with optional compression and encryption.
+    pub(crate) async fn download_snapshot(
         &self,
         path: &Path,
         compression: Option<Compression>,
         recipients: &Recipients,
         mut progress: impl FnMut(Saving<'_>),
-    ) -> Result<Saved, SaveError> {
+    ) -> Result<DownloadedSnapshot, SaveError> {
         let mut part = path.to_owned();
         part.as_mut_os_string().push(".part");
         let mut file = AtomicFile::create_at(path, &part)
             .map_err(|source| SaveError::Create { part: part.clone(), source })?;
         progress(Saving::Created(&part));
-        let mut saved = self
+        let saved = self
             .stream_encrypted_snapshot(&mut file, &part, compression, recipients, &mut progress)
             .await?;
         sync_all(file.file()).map_err(|source| SaveError::Sync { part: part.clone(), source })?;
         progress(Saving::Synced { bytes: saved.bytes, version: &saved.version });
-        file.rename().map_err(|source| SaveError::Rename {
-            part,
-            path: path.to_owned(),
-            source,
-        })?;
-        let directory = parent_of(path).display();
-        saved.unsynced = file.sync_directory().err().map(|error| format!("{directory}: {error}"));
-        progress(Saving::Saved);
-        Ok(saved)
+        let size = file.file().metadata().map(|it| it.len());
+        let size = size.map_err(|source| SaveError::Write { part: part.clone(), source })?;
+        Ok(DownloadedSnapshot { file, size, part, path: path.to_owned(), saved })
     }
 
     /// Like [`Client::stream_snapshot`], and encrypts the output if there are recipients.

@@ -198,8 +198,10 @@ pub(crate) fn may_be_backup(file: &Path) -> bool {
 /// Returns whether a file has a usual name of a snapshot, or one that a save derives from that.
 pub(crate) fn is_named_snapshot(file: &Path) -> bool {
     static ENDING: LazyLock<Regex> = LazyLock::new(|| {
-        let pattern =
-            r"\.(db|snap|snapshot)(\.(gz|zst|xz))?(\.age)?(\.(before|doubtful)-[0-9.]+)?$";
+        let pattern = concat!(
+            r"\.(db|snap|snapshot)(\.(gz|zst|xz))?(\.age)?",
+            r"(\.(before|doubtful)-[0-9]+(-bytes)?(\.[0-9]+)*)?$"
+        );
         Regex::new(pattern).expect("the pattern is valid")
     });
     // A server gives this name to its own `.snap` files.

@@ -13,7 +13,7 @@ use futures_util::stream::{self, BoxStream, StreamExt};
 use object_store::aws::AmazonS3;
 use object_store::list::{PaginatedListOptions, PaginatedListStore};
 use object_store::multipart::{MultipartStore, PartId};
-use object_store::path::Path;
+use object_store::path::{Path, PathPart};
 use object_store::{GetOptions, MultipartId, ObjectStore, ObjectStoreExt, PutMode};
 
 use super::client::{Clients, Purpose, Runtime, invalid};
@@ -55,7 +55,7 @@ pub(in crate::backup::storage) fn open(
 impl S3 {
     /// Runs `work` on the object `name`, and adds the object's URL to an error.
     fn at<T>(&self, name: &str, work: impl FnOnce(&Path) -> io::Result<T>) -> Result<T, Error> {
-        let path = name.split_terminator('/').fold(self.prefix.clone(), Path::join);
+        let path = name.split_terminator('/').fold(self.prefix.clone(), join);
         work(&path).map_err(Error::io(format_args!("s3://{}/{path}", self.bucket)))
     }
 
@@ -207,6 +207,11 @@ impl S3 {
     }
 }
 
+/// Appends `name` as a URL and a listing spell it. [`Path::join`] alone would escape `%` and `é`.
+fn join(path: Path, name: &str) -> Path {
+    path.join(PathPart::parse(name).unwrap_or_else(|_| name.into()))
+}
+
 fn is_bare_not_found(error: &io::Error) -> bool {
     Rejection::of(error).is_some_and(Rejection::is_bare_not_found)
 }
@@ -265,7 +270,7 @@ impl BackupStore for S3 {
     fn remove(&self, directory: &str, names: &[String]) -> Result<(), Error> {
         let delete = |purpose| {
             self.at(directory, |path| {
-                let paths = names.iter().map(|name| path.clone().join(name.as_str()));
+                let paths = names.iter().map(|name| join(path.clone(), name));
                 self.delete(&Vec::from_iter(paths), purpose)
             })
         };

@@ -130,7 +130,9 @@ pub(in crate::cmd::ctl) fn run(args: &BackupArgs, context: &mut CtlContext) -> R
         return Err(Error::usage("--full-size must be greater than 0"));
     }
     let keyring = keyring(args, location)?;
-    let session = context.connect()?;
+    let setup = context.configure()?;
+    setup.expect_intended_target()?;
+    let session = setup.connect(&setup.globals.endpoints)?;
     let format = SummaryFormat::of(session.output.format);
     let settings = RecorderSettings {
         interval: args.interval,

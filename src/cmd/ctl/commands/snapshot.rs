@@ -1,6 +1,7 @@
 //! `snapshot save`: writes a member's database to a file, to S3 or to stdout.
 
 mod doubt;
+mod log;
 mod moved;
 mod old_file;
 mod rotation;
@@ -8,21 +9,20 @@ mod rotation;
 use std::ffi::OsString;
 use std::io::{Seek, Write};
 use std::path::{Path, PathBuf};
-use std::time::Instant;
 
+use log::Log;
 use moved::MovedArgs;
+use old_file::OldFile;
 
-use crate::backup::{RemoteFile, is_url};
-use crate::base::go::flags::GoDuration;
+use crate::backup::{RemoteFile, is_url, reject_remote_path};
 use crate::client::snapshot::Compression;
 use crate::client::{self, Client, SaveError, Saved, Saving, Status};
 use crate::cmd::analysis::{choose_compression, reject_age_name};
 use crate::cmd::compat::go_error;
 use crate::cmd::config::flag::Flag;
-use crate::cmd::ctl::log::{Field, LogLine};
 use crate::cmd::ctl::session::{CtlContext, CtlSession, runtime};
 use crate::cmd::input::environment;
-use crate::cmd::output::{humanize, write_note};
+use crate::cmd::output::write_note;
 use crate::cmd::parser::NATIVE_ONLY;
 use crate::cmd::{Error, Exit, Mode, Progress, formats};
 use crate::format::input::encryption::Recipients;
@@ -52,7 +52,8 @@ pub(crate) enum SnapshotCommand {
     /// alarm. If no endpoint is one, it tries the other members, except with --member.
     ///
     /// If the old file has a higher revision than the cluster, it stays as FILE.before-REVISION. An
-    /// encrypted file and a file in S3 are not compared.
+    /// encrypted file or one in S3 stays as FILE.before-SIZE-bytes if it has more than twice the new
+    /// size. A kept file replaces those with a lower revision or a smaller size.
     ///
     /// A doubtful snapshot is saved too. The exit code is then 7, or 0 if the quorum is lost and no
     /// better source exists. If the file has a higher or unreadable revision, a doubtful snapshot
@@ -127,6 +128,8 @@ fn save(args: &SaveArgs, context: &mut CtlContext) -> Result<(), Error> {
     setup.check()?;
     let path = Path::new(path);
     if setup.mode == Mode::Native {
+        setup.expect_intended_target()?;
+        reject_remote_path(path)?;
         rotation::reject(args, path, context)?;
     }
     let endpoints = &setup.globals.endpoints;
@@ -160,13 +163,10 @@ fn save(args: &SaveArgs, context: &mut CtlContext) -> Result<(), Error> {
         return Err(Error::usage(format!("{path}: not a regular file"))
             .hint("give a file name, or - to write to stdout"));
     }
-    let Download { saved, path, kept, warning, verdict } = if is_url(path) {
+    let (Download { fetched: saved, path, warning, verdict, .. }, kept) = if is_url(path) {
         save_to_url(job, compression, recipients)?
     } else {
-        job.download(async |client, log| {
-            let step = |step: Saving<'_>| log.step(step);
-            client.save_compressed_snapshot(log.path, compression, recipients, step).await
-        })?
+        save_to_file(job, compression, recipients)?
     };
     if args.json || context.asks_for_ndjson() {
         let path = path.to_string_lossy();
@@ -195,12 +195,29 @@ fn save(args: &SaveArgs, context: &mut CtlContext) -> Result<(), Error> {
     verdict
 }
 
+/// Also returns the new name of the replaced file, if that was kept.
+fn save_to_file(
+    job: Job<'_>,
+    compression: Option<Compression>,
+    recipients: &Recipients,
+) -> Result<(Download<Saved>, Option<PathBuf>), Error> {
+    let Download { fetched, path, old, warning, verdict } = job.download(async |client, log| {
+        let step = |step: Saving<'_>| log.step(step);
+        client.download_snapshot(log.path, compression, recipients, step).await
+    })?;
+    let kept = old.keep_if_better(&path, fetched.size)?;
+    let failed = |error| explain(&error, job.session).with_exit(Exit::Interrupted);
+    let fetched = fetched.publish().map_err(failed)?;
+    log::saved(job.session, &path);
+    Ok((Download { fetched, path, old, warning, verdict }, kept))
+}
+
 /// Buffers the snapshot in an unnamed file, so that a slow upload does not hold up the member.
 fn save_to_url(
     job: Job<'_>,
     compression: Option<Compression>,
     recipients: &Recipients,
-) -> Result<Download, Error> {
+) -> Result<(Download<Saved>, Option<PathBuf>), Error> {
     remote_file(job.path)?;
     let directory = std::env::temp_dir();
     let failed = |error| Error::new(format!("cannot buffer the snapshot in TMPDIR: {error}"));
@@ -209,10 +226,12 @@ fn save_to_url(
         let step = |step: Saving<'_>| log.step(step);
         client.stream_encrypted_snapshot(&mut file, &directory, compression, recipients, step).await
     })?;
+    let size = file.stream_position().map_err(failed)?;
+    let kept = saved.old.keep_if_better(&saved.path, size)?;
     file.rewind().map_err(failed)?;
     let _progress = Progress::start(job.session.mode, "uploading");
     remote_file(&saved.path)?.upload(&mut file)?;
-    Ok(saved)
+    Ok((saved, kept))
 }
 
 fn remote_file(url: &Path) -> Result<RemoteFile, Error> {
@@ -220,11 +239,11 @@ fn remote_file(url: &Path) -> Result<RemoteFile, Error> {
         .ok_or_else(|| Error::usage("the URL must name a file, as in s3://BUCKET/backup.db"))
 }
 
-struct Download {
-    saved: Saved,
+struct Download<T> {
+    fetched: T,
     path: PathBuf,
-    /// The new name of the replaced file, if that had a higher revision.
-    kept: Option<PathBuf>,
+    /// The file that is still at `path`.
+    old: OldFile,
     /// Why the snapshot may be outdated or corrupt. It has been printed.
     warning: Option<String>,
     /// The command's result, once it has printed the path.
@@ -242,10 +261,10 @@ struct Job<'a> {
 
 impl Job<'_> {
     /// Runs `fetch` on the endpoints, best first, until one starts to send data.
-    fn download(
+    fn download<T>(
         self,
-        mut fetch: impl AsyncFnMut(&Client, &Log<'_>) -> Result<Saved, SaveError>,
-    ) -> Result<Download, Error> {
+        mut fetch: impl AsyncFnMut(&Client, &Log<'_>) -> Result<T, SaveError>,
+    ) -> Result<Download<T>, Error> {
         let Self { session, path, timed, force } = self;
         let client =
             if timed { session.client.within(session.timeout()) } else { session.client.clone() };
@@ -272,36 +291,25 @@ impl Job<'_> {
                 .map(|endpoint| ChosenEndpoint { endpoint, ..ChosenEndpoint::default() }),
         };
         let mut refusal = None;
-        let mut kept = None;
         let protects_file = session.mode == Mode::Native && !force;
         while let Some(choice) = next() {
-            if protects_file && !choice.is_doubtful() && kept.is_none() {
-                kept = old_file::keep_if_newer(path, &choice, session)?;
-            }
+            let old = if protects_file && !choice.is_doubtful() {
+                OldFile::examine(path, &choice, session)
+            } else {
+                OldFile::Replaceable
+            };
             let (path, verdict) = if protects_file && choice.is_doubtful() {
                 doubt::place(path, &choice)
             } else {
                 (path.to_owned(), Ok(()))
             };
             let endpoint = &choice.endpoint;
-            let progress = Progress::start(session.mode, "downloading");
-            let log = Log {
-                is_enabled: session.behavior.logs_as_clientv3,
-                endpoint,
-                path: &path,
-                began: Instant::now(),
-                progress,
-            };
+            let log = Log::start(session, endpoint, &path);
             match session.block_on(fetch(&client.at(endpoint), &log)) {
-                Ok(saved) => {
+                Ok(fetched) => {
                     drop(log);
-                    return Ok(Download {
-                        saved,
-                        path,
-                        kept,
-                        warning: doubt::report(&choice),
-                        verdict,
-                    });
+                    let warning = doubt::report(&choice);
+                    return Ok(Download { fetched, path, old, warning, verdict });
                 }
                 Err(SaveError::Refused(error)) => {
                     log.refused(session, &error);
@@ -347,102 +355,5 @@ fn explain(error: &SaveError, session: &CtlSession) -> Error {
             Error::new(error).with_compat_text(text)
         }
         _ => Error::new(error),
-    }
-}
-
-/// The log lines that etcdctl prints during a download, or the progress bar of native mode.
-struct Log<'a> {
-    is_enabled: bool,
-    endpoint: &'a str,
-    path: &'a Path,
-    began: Instant,
-    progress: Progress,
-}
-
-impl Log<'_> {
-    fn line(
-        &self,
-        level: &str,
-        logger: &str,
-        caller: &str,
-        msg: &str,
-        fields: &[(&str, Field<'_>)],
-    ) {
-        if self.is_enabled {
-            LogLine { level, logger, caller, msg, fields }.write();
-        }
-    }
-
-    fn step(&self, step: Saving<'_>) {
-        match step {
-            Saving::Created(part) => {
-                let part = part.display().to_string();
-                self.line(
-                    "info",
-                    "",
-                    "snapshot/v3_snapshot.go:83",
-                    "created temporary db file",
-                    &[("path", Field::Text(&part))],
-                );
-            }
-            Saving::Opened => self.line(
-                "info",
-                "client",
-                "v3/maintenance.go:236",
-                "opened snapshot stream; downloading",
-                &[],
-            ),
-            Saving::Fetching => self.line(
-                "info",
-                "",
-                "snapshot/v3_snapshot.go:96",
-                "fetching snapshot",
-                &[("endpoint", Field::Text(self.endpoint))],
-            ),
-            Saving::Complete => self.line(
-                "info",
-                "client",
-                "v3/maintenance.go:302",
-                "completed snapshot read; closing",
-                &[],
-            ),
-            Saving::Synced { bytes, version } => {
-                let took = GoDuration::from(self.began.elapsed()).to_string();
-                self.line(
-                    "info",
-                    "",
-                    "snapshot/v3_snapshot.go:111",
-                    "fetched snapshot",
-                    &[
-                        ("endpoint", Field::Text(self.endpoint)),
-                        ("size", Field::Text(&humanize(bytes))),
-                        ("took", Field::Text(&took)),
-                        ("etcd-version", Field::Text(version)),
-                    ],
-                );
-            }
-            Saving::Saved => {
-                let path = self.path.display().to_string();
-                let caller = "snapshot/v3_snapshot.go:121";
-                self.line("info", "", caller, "saved", &[("path", Field::Text(&path))]);
-            }
-            Saving::Written { bytes, left } => {
-                self.progress.set_total_bytes(bytes + left);
-                self.progress.set_position(bytes);
-            }
-        }
-    }
-
-    fn refused(&self, session: &CtlSession, error: &client::Error) {
-        let (_, text) = session.attempt(error);
-        let fields = [("error", Field::Text(&text))];
-        if error.status().is_some() {
-            let caller = "v3/maintenance.go:304";
-            let msg = "failed to receive from snapshot stream; closing";
-            self.line("warn", "client", caller, msg, &fields);
-        } else {
-            let caller = "v3/retry_interceptor.go:134";
-            self.line("error", "client", caller, "streamer failed to create ClientStream", &fields);
-        }
     }
 }

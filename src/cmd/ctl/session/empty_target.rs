@@ -2,9 +2,11 @@
 //! a variable is misspelled.
 //!
 //! An empty value usually comes from a failed step of a script. In both cases, the script meant
-//! another cluster.
+//! another cluster. The guard refuses changes and backups.
 
 use super::Setup;
+use crate::client::members::same_address;
+use crate::cmd::Error;
 use crate::cmd::config::flag::Flag;
 use crate::cmd::config::{self, connection};
 use crate::cmd::output::{single_line, warn};
@@ -15,42 +17,78 @@ use crate::deployment::server_config::closest;
 const TARGETS: [Flag; 5] =
     [Flag::Endpoints, Flag::Context, Flag::DiscoverySrv, Flag::Container, Flag::Pod];
 
+/// A flag or a variable that has failed to select a cluster.
+#[derive(Debug, Clone)]
+pub(super) struct FailedTarget {
+    /// Names the cause and the context that applies instead.
+    subject: String,
+    hint: &'static str,
+}
+
+impl Setup {
+    /// Fails if a backup would take the current context's cluster for the one that was meant.
+    pub(crate) fn expect_intended_target(&self) -> Result<(), Error> {
+        let Some(FailedTarget { subject, hint }) = &self.failed_target else { return Ok(()) };
+        Err(Error::new(format!("{subject} may be the wrong cluster, so nothing was saved"))
+            .hint(hint))
+    }
+}
+
 /// Refuses changes through the applied `context`, unless it was named. `line` has the typed flags.
 pub(super) fn guard(setup: &mut Setup, context: &str, line: &Inherited) {
-    let context = single_line(context);
     let (cause, hint) = match connection::context_value(line).as_deref() {
         // The parser has warned about this flag.
         Some("") => ("an empty --context".to_owned(), "give the flag a value, or leave it out"),
         Some(_) => return,
         None if config::variable(Flag::Context.variable()).is_some() => return,
         None => {
-            let Some(found) = find_failed_variable(&context) else { return };
+            let Some(found) = find_failed_variable(setup, context) else { return };
             found
         }
     };
+    let subject = format!("with {cause}, context {}", single_line(context));
     if setup.read_only.is_none() {
-        setup.read_only = Some(format!("with {cause}, context {context}"));
+        setup.read_only = Some(subject.clone());
         setup.read_only_hint = Some(hint);
     }
+    setup.failed_target = Some(FailedTarget { subject, hint });
 }
 
 /// Warns about a variable that fails to select a cluster, and returns it as a cause with its hint.
-fn find_failed_variable(context: &str) -> Option<(String, &'static str)> {
-    let effect = format!("reads go to the current context {context}");
+fn find_failed_variable(setup: &Setup, context: &str) -> Option<(String, &'static str)> {
+    let effect = format!("reads go to the current context {}", single_line(context));
     if let Some(variable) = TARGETS.into_iter().map(Flag::variable).find(|it| is_empty(it)) {
         warn(format_args!("{variable} is empty; {effect}"));
         let hint = "give the variable a value, unset it, or name a context with --context";
         return Some((format!("an empty {variable}"), hint));
     }
-    for (name, _) in config::whole_environment() {
+    for (name, value) in config::whole_environment() {
         let Some(name) = name.to_str() else { continue };
-        if let Some(meant) = misspelled_target(name) {
+        if let Some(meant) = misspelled_target(name)
+            && !names_own_target(meant, &value.to_string_lossy(), setup, context)
+        {
             warn(format_args!("{name} is not {}; {effect}", meant.variable()));
             let hint = "correct the variable's name, unset it, or name a context with --context";
             return Some((format!("the misspelled {name}"), hint));
         }
     }
     None
+}
+
+/// Returns whether `flag` with this value would select what the context does.
+fn names_own_target(flag: Flag, value: &str, setup: &Setup, context: &str) -> bool {
+    let globals = &setup.globals;
+    let is_own = |url: &str| globals.endpoints.iter().any(|own| same_address(own, url.trim()));
+    match flag {
+        // Without endpoints of its own, a context has only the default one here.
+        Flag::Endpoints => {
+            setup.inherited.has(flag) && value.trim_end_matches(',').split(',').all(is_own)
+        }
+        Flag::Context => value == context,
+        Flag::Container => globals.container.as_deref() == Some(value),
+        Flag::Pod => globals.pod.as_deref() == Some(value),
+        _ => !value.is_empty() && globals.discovery_srv == value,
+    }
 }
 
 fn is_empty(variable: &str) -> bool {

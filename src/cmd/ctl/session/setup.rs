@@ -44,6 +44,7 @@ pub(crate) struct Setup {
     pub(crate) read_only: Option<String>,
     /// Replaces the usual advice after a refused change.
     pub(super) read_only_hint: Option<&'static str>,
+    pub(super) failed_target: Option<super::empty_target::FailedTarget>,
     /// The etcd at a guessed address of a container or a Pod must be known to be the right one.
     pub(super) needs_proof: bool,
     /// The containers or Pods behind the endpoints, with `--container` or `--pod`.

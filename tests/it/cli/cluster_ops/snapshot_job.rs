@@ -44,7 +44,7 @@ async fn old_file_stays_only_if_its_revision_is_higher() {
 }
 
 #[tokio::test]
-async fn kept_file_is_never_replaced_and_a_failed_save_adds_no_other() {
+async fn name_of_a_kept_file_is_not_reused_and_a_failed_save_keeps_nothing() {
     let bench = Bench::new();
     let path = |name: &str| bench.home.path().join(name);
     fs::write(path("n.db"), read_fixture(OLD)).unwrap();
@@ -53,10 +53,27 @@ async fn kept_file_is_never_replaced_and_a_failed_save_adds_no_other() {
     failing.losses.push((1, "/Snapshot", Loss::Removed));
     for (cluster, code) in [(failing, 5), (at_revision(2), 0)] {
         let run = bench.run(cluster, &[1], "snapshot save n.db").await;
-        assert!(run.code == code && run.says("stays as n.db.before-703.2\n"), "{run:?}");
+        assert_eq!(run.code, code, "{run:?}");
+        assert_eq!(path("n.db.before-703.2").exists(), code == 0);
     }
     assert_eq!(fs::read(path("n.db.before-703")).unwrap(), b"of another cluster");
     assert!(fs::read(path("n.db.before-703.2")).unwrap() == read_fixture(OLD));
+}
+
+#[test]
+fn kept_file_replaces_only_our_own_with_a_lower_revision() {
+    let home = tempfile::tempdir().unwrap();
+    let job = r#"for n in 2 3 4; do ekctl put a $n; ekctl snapshot save $n.db; done >&2
+        mkdir b; cp 4.db b/n.db.before-3.6; echo notes >b/n.db.before-1; cp 2.db b/m.db.before-2
+        ekd run -- bash -ec 'for n in 3 2 4 4 4; do
+            cp $n.db b/n.db; ekctl snapshot save b/n.db >&2; echo $(ls b | grep -o "e-[234].*")
+        done'"#;
+    fs::write(home.path().join("job"), job).unwrap();
+    let nights = bash(home.path(), "ekd run -- bash -e job; cat b/n.db.before-1");
+    assert_eq!(
+        Vec::from_iter(nights.replace("e-", "").lines()),
+        ["2 3 3.6", "2 2 3 3.6", "2 3.6 4", "2 3.6 4 4.2", "2 3.6 4 4.3", "notes"]
+    );
 }
 
 #[tokio::test]

@@ -93,6 +93,25 @@ fn misspelled_target_does_not_change_the_current_context() {
 }
 
 #[test]
+fn backup_is_refused_unless_the_misspelled_variable_names_the_context() {
+    let home = production();
+    home.ok("ekctl context add guarded --endpoints $ETCDCTL_ENDPOINTS --read-only");
+    let run =
+        |line: &str| home.run(&format!("url=$ETCDCTL_ENDPOINTS; unset ETCDCTL_ENDPOINTS; {line}"));
+    run("ETCDCTL_ENDPOINT=$url ekctl put a b; ETCDCTL_CONTEX=prod ekctl put a b").exits(0);
+    for context in ["prod", "guarded"] {
+        run(&format!("ekctl context use {context}")).exits(0);
+        for backup in ["snapshot save saved", "backup run saved --once"] {
+            for value in ["ENDPOINT=127.0.0.1:1", "ENDPOINT=$url,127.0.0.1:1", "ENDPOINTS="] {
+                run(&format!("ETCDCTL_{value} ekctl {backup}")).exits(1).warns("nothing was saved");
+            }
+            assert!(!home.path("saved").exists());
+            run(&format!("ETCDCTL_ENDPOINT=$url ekctl {backup}; rm -r saved")).exits(0);
+        }
+    }
+}
+
+#[test]
 fn change_refuses_input_that_it_would_drop() {
     let home = production();
     let revision = || home.ok("ekctl get /app/port -w json");
