@@ -153,15 +153,16 @@ pub(crate) fn find_mistakes(
     let ExclusionEvidence { is_used, misses } = search.run(keys)?;
     let mut mistakes = Vec::new();
     for Miss { suspect, meaning, key } in misses {
-        let (name, hint) = match &suspects[suspect].exclusion {
-            None => (misspellings[suspect].name.clone(), misspellings[suspect].hint.clone()),
+        let (name, hints) = match &suspects[suspect].exclusion {
+            None => (misspellings[suspect].name.clone(), vec![misspellings[suspect].hint.clone()]),
             Some(exclusion) if is_meant_elsewhere(exclusion, known, keys) => continue,
-            Some(exclusion) => {
-                (format!("--exclude {exclusion}"), correction(exclusion, &meaning, &key))
-            }
+            Some(exclusion) => (
+                format!("--exclude {exclusion}"),
+                corrections(exclusion, &meaning, &key, &suspects[suspect].meanings),
+            ),
         };
         let text = format!("{name} does not leave out {}", escape(&key));
-        mistakes.push(Diagnostic::new(text).hint(hint));
+        mistakes.push(Diagnostic::new(text).hints(hints));
     }
     if mistakes.is_empty() {
         warn_about_unused(exclusions, &is_used[misspellings.len()..]);
@@ -169,15 +170,30 @@ pub(crate) fn find_mistakes(
     Ok(Mistakes(mistakes))
 }
 
-fn correction(exclusion: &Glob, meaning: &Glob, key: &[u8]) -> String {
+/// `guesses` are the meanings that do not come from the letters of a key.
+fn corrections(exclusion: &Glob, meaning: &Glob, key: &[u8], guesses: &[Glob]) -> Vec<String> {
     if !meaning.matches(key) {
-        return CASE_HINT.to_owned();
+        return vec![CASE_HINT.to_owned()];
     }
-    if is_list(exclusion.typed()) {
-        return LIST_HINT.to_owned();
-    }
+    let typed = exclusion.typed();
     let meant = quote(meaning.typed());
-    format!("an exclusion is one prefix, or one glob for the whole key, as in --exclude {meant}")
+    let if_empty = format!(
+        "if it is spelled right and may match nothing, write --exclude {}",
+        quote(&[typed, b"*"].concat())
+    );
+    if guesses.iter().all(|guess| guess.typed() != meaning.typed()) {
+        return vec![format!("to leave that key out, write --exclude {meant}"), if_empty];
+    }
+    if is_list(typed) {
+        return vec![LIST_HINT.to_owned()];
+    }
+    let mut hints = vec![format!(
+        "an exclusion is one prefix, or one glob for the whole key, as in --exclude {meant}"
+    )];
+    if typed.strip_suffix(b"/") == Some(meaning.typed()) {
+        hints.push(if_empty);
+    }
+    hints
 }
 
 /// `is_used` has an item for each alternative of each exclusion.

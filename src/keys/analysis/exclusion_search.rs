@@ -7,6 +7,7 @@ use std::ops::ControlFlow;
 
 use bytes::Bytes;
 
+use super::close_spelling::CloseSpellings;
 use super::{
     Fetch, Glob, GlobSet, KeyScope, KeySelector, KeySource, NO_PROGRESS, SourceError, SourceStream,
 };
@@ -124,6 +125,7 @@ impl CandidateKeys<'_> {
 /// stay selected.
 pub(crate) struct Suspect {
     /// The argument as an exclusion, if it is one. If this matches any key, it is no mistake.
+    /// Otherwise its close spellings count as further meanings.
     pub(crate) exclusion: Option<Glob>,
     /// The exclusions that it may stand for, the most likely first. Their case does not matter.
     pub(crate) meanings: Vec<Glob>,
@@ -155,8 +157,9 @@ pub(crate) struct ExclusionEvidence {
 }
 
 impl ExclusionEvidence {
-    fn has_miss(&self, suspect: usize) -> bool {
-        self.misses.iter().any(|miss| miss.suspect == suspect)
+    /// Returns whether a suspect has neither matched a key nor missed one.
+    fn is_open(&self, suspect: usize) -> bool {
+        !self.is_used[suspect] && self.misses.iter().all(|miss| miss.suspect != suspect)
     }
 }
 
@@ -222,9 +225,14 @@ impl ExclusionSearch<'_> {
     ) -> Result<(), SourceError> {
         let mut patterns =
             Vec::from_iter(exclusions.iter().map(|&(at, it)| (Wanted::Exclusion(at), it)));
+        let mut spellings = CloseSpellings::default();
         for (at, suspect) in self.suspects.iter().enumerate() {
-            if !found.is_used[at] && !found.has_miss(at) {
-                patterns.extend(suspect.meanings.iter().map(|it| (Wanted::Meaning(at), it)));
+            if !found.is_open(at) {
+                continue;
+            }
+            patterns.extend(suspect.meanings.iter().map(|it| (Wanted::Meaning(at), it)));
+            if let Some(exclusion) = &suspect.exclusion {
+                spellings.add(at, exclusion, self.known);
             }
         }
         if patterns.is_empty() {
@@ -252,6 +260,9 @@ impl ExclusionSearch<'_> {
                     }
                 }
             }
+            for (at, meaning) in spellings.find(key, |at| found.is_open(at)) {
+                self.record(keys, Wanted::Meaning(at), &meaning, key, found);
+            }
             if open_count == 0 { ControlFlow::Break(()) } else { ControlFlow::Continue(()) }
         })?;
         Ok(())
@@ -259,9 +270,10 @@ impl ExclusionSearch<'_> {
 
     /// Returns the keys among which `patterns` can match.
     fn area(&self, patterns: &[(Wanted, &Glob)], has_exclusions: bool) -> KeySelector {
+        let may_be_letter = |byte: &u8| byte.is_ascii_alphabetic() || !byte.is_ascii();
         let starts = patterns.iter().map(|(wanted, pattern)| {
             let start = pattern.literal_start();
-            match (wanted, start.iter().position(u8::is_ascii_alphabetic)) {
+            match (wanted, start.iter().position(may_be_letter)) {
                 (Wanted::Meaning(_), Some(letter)) => KeyScope::Prefix(start[..letter].to_vec()),
                 _ => pattern.scope.clone(),
             }
@@ -288,7 +300,10 @@ impl ExclusionSearch<'_> {
                 if !is_selected || exclusion.is_some_and(|it| (self.excuses)(it.typed(), key)) {
                     return false;
                 }
-                found.misses.push(Miss { suspect, meaning: pattern.clone(), key: key.to_vec() });
+                if found.is_open(suspect) {
+                    let key = key.to_vec();
+                    found.misses.push(Miss { suspect, meaning: pattern.clone(), key });
+                }
             }
         }
         true

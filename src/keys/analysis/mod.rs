@@ -7,6 +7,7 @@ pub(crate) mod audit;
 #[cfg(feature = "browse")]
 pub(crate) mod browse;
 mod churn;
+mod close_spelling;
 mod decode;
 mod diff;
 mod exclusion_search;

@@ -132,7 +132,7 @@ impl KeySelector {
     }
 
     /// Limits the selector to some keys and prefixes.
-    pub(super) fn within(&self, starts: Vec<KeyScope>) -> Self {
+    pub(crate) fn within(&self, starts: Vec<KeyScope>) -> Self {
         let scopes = KeyScope::intersect_all(&self.scopes, &KeyScope::disjoint(starts));
         Self { scopes, ..self.clone() }
     }

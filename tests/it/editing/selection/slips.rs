@@ -93,7 +93,7 @@ fn every_export_warns_about_an_unused_exclusion() {
 fn unused_alternative_of_an_exclusion_is_named() {
     let etcd = EmbeddedServer::with(KEYS);
     for (exclusion, unused) in [
-        ("/app/{kep/,b}", r#""/app/kep/""#),
+        ("/app/{none/,b}", r#""/app/none/""#),
         ("/{app,web}/{keep/*}", r#""/web/keep/*""#),
         ("/app/{[a,],b}", ""),
         (r"/app/{a,b}\{*", r#""/app/{a,b}\\{*""#),
@@ -241,4 +241,16 @@ fn wrong_case_or_a_slash_after_a_key_is_refused() {
     etcd.exits("ekctl export /app/ --exclude /app/Locks/", 0, "matches no selected key");
     etcd.ok("ekctl del /app/ --prefix --exclude /app/license --exclude /app/secrets/");
     assert_eq!(etcd.state(), "/app/license=x /app/secrets/db=x");
+}
+
+#[test]
+fn subtree_that_may_be_empty_has_a_spelling() {
+    let etcd = EmbeddedServer::with("/app/jobs=x /app/locks/1=x /app/shard2/a=x");
+    for exclusion in ["/app/jobs/", "/app/lock/", "/app/lokcs", "'/app/{x,clocks}/'", "/ap/locks/"]
+    {
+        let error = etcd.ok(&format!("! ekctl export /app/ --exclude {exclusion} 2>&1"));
+        let (_, flag) = error.trim().split_once("may match nothing, write ").expect(&error);
+        assert_eq!(etcd.ok(&format!("ekctl export /app/ {flag}")).matches("\"key\":").count(), 3);
+    }
+    assert_eq!(etcd.ok("ekctl del /app/ --prefix --exclude '/app/{shard1,lock,locks}/'"), "2\n");
 }
