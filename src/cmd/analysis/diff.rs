@@ -5,7 +5,7 @@ use std::io::{self, IsTerminal, Write};
 
 use serde_json::{Value, json};
 
-use super::{ChecksumArgs, KubernetesArgs, KubernetesPrinter, SummaryFormat, escape};
+use super::{ChecksumArgs, ComparedKeys, KubernetesArgs, KubernetesPrinter, SummaryFormat, escape};
 use crate::cmd::Exit;
 use crate::cmd::output::diff::{color_of, write_marked};
 use crate::cmd::output::{Color, OutputFormat, warn, write_note, write_stderr_line, yaml};
@@ -141,7 +141,7 @@ impl DiffPrinter<'_> {
     pub(crate) fn compare(
         &self,
         [a, b]: [&dyn KeySource; 2],
-        selector: &KeySelector,
+        keys: &ComparedKeys<'_>,
         progress: OnProgress<'_>,
         format: SummaryFormat,
         out: &mut dyn Write,
@@ -152,20 +152,25 @@ impl DiffPrinter<'_> {
                 "--strict compares revisions, which a key file has only if it is an export",
             ));
         }
-        let unmatched = RefCell::new(Unmatched::new(selector));
+        let unmatched = RefCell::new(Unmatched::new(keys.typed));
         let observe = |pair: &Result<KeyValue, SourceError>| {
             if let Ok(pair) = pair {
                 unmatched.borrow_mut().observe(&pair.key);
             }
         };
-        let mut old = a.scan(selector, Fetch::Values, NO_PROGRESS)?.inspect(observe).peekable();
-        let mut new = b.scan(selector, Fetch::Values, progress)?.inspect(observe).peekable();
+        let is_compared =
+            |pair: &Result<KeyValue, _>| pair.as_ref().map_or(true, |it| keys.contains(&it.key));
+        let old = a.scan(&keys.scanned, Fetch::Values, NO_PROGRESS)?.filter(is_compared);
+        let new = b.scan(&keys.scanned, Fetch::Values, progress)?.filter(is_compared);
+        let mut old = old.inspect(observe).peekable();
+        let mut new = new.inspect(observe).peekable();
         // In a comparison with a key file, fail if neither side has a selected key. Otherwise a job
         // that looks for drift with a mistyped prefix would never find any.
-        let has_key_file = a.is_filled_key_file() || b.is_filled_key_file();
+        let has_key_file = a.is_filled_key_file() || b.is_filled_key_file() || keys.is_narrowed();
         if has_key_file && old.peek().is_none() && new.peek().is_none() {
             return Err(SourceError::other(format!(
-                "no key on either side matches the {selector}, so nothing was compared"
+                "no key on either side matches the {}, so nothing was compared",
+                keys.describe()
             )));
         }
         let changes = differences(Box::new(old), Box::new(new), [0, 0], self.flags.strict);

@@ -39,6 +39,13 @@ impl<'a> StoredKeys<'a> {
             Self::File(file) => file,
         }
     }
+
+    pub(crate) fn key_file(self) -> Option<&'a KeyFile> {
+        match self {
+            Self::Database(_) => None,
+            Self::File(file) => Some(file),
+        }
+    }
 }
 
 impl KeyInput {

@@ -3,7 +3,7 @@
 use std::ffi::OsString;
 use std::os::unix::ffi::OsStrExt as _;
 
-use crate::cmd::analysis::{DiffFlags, SummaryFormat};
+use crate::cmd::analysis::{ComparedKeys, DiffFlags, SummaryFormat};
 use crate::cmd::ctl::session::{CtlContext, verdict};
 use crate::cmd::input::InputArgs;
 use crate::cmd::offline::read_backup;
@@ -11,13 +11,15 @@ use crate::cmd::output::warn;
 use crate::cmd::selection::is_clearly_prefix;
 use crate::cmd::{Error, Exit, Progress, formats};
 use crate::keys::analysis::{KeySelector, KeySource};
+use crate::keys::key_file::seed::KeyFile;
 
 #[derive(Debug, clap::Args)]
 #[command(
     override_usage = "diff [options] [prefix...] [file|data-dir]",
     after_help = "Lists the keys that were added (+), removed (-) or changed (~) from A to B. A is \
                   the file, or the cluster at --rev. B is the cluster. The file is a backup, \
-                  or any file that `import` reads.\n\n\
+                  or any file that `import` reads. Without a selection, an export is compared \
+                  only for the keys that it has selected.\n\n\
                   Exit codes: 0 if the keys are the same, 1 if they differ, 2 on an error.",
     after_long_help = "  ekctl diff backup.db --namespace shop\n  \
                        ekctl diff app.yaml --prefix /app/\n  \
@@ -57,18 +59,19 @@ fn compare(
     let format = SummaryFormat::of(session.output.format);
     let printer = flags.printer(selector.root(), format).map_err(Error::usage)?;
     let [rev_a, rev_b] = flags.revisions();
-    let mut show = |a: &dyn KeySource| {
-        let b = session.source(&selector, rev_b)?;
+    let mut show = |a: &dyn KeySource, file: Option<&KeyFile>| {
+        let keys = ComparedKeys::new(&selector, file, flags.verify());
+        let b = session.source(&keys.scanned, rev_b)?;
         let progress = Progress::start_while_printing(context.mode, "comparing");
         let update = |done, total| progress.update(done, total);
-        Ok(printer.compare([a, &b], &selector, &update, format, &mut context.out)?)
+        Ok(printer.compare([a, &b], &keys, &update, format, &mut context.out)?)
     };
     match files.first() {
-        Some(file) => {
-            read_backup(file, rev_a, flags.verify(), *force, input, |keys| show(keys.source()))
-                .map_err(|error| suggest_prefixes(error, args))
-        }
-        None => show(&session.source(&selector, rev_a)?),
+        Some(file) => read_backup(file, rev_a, flags.verify(), *force, input, |keys| {
+            show(keys.source(), keys.key_file())
+        })
+        .map_err(|error| suggest_prefixes(error, args)),
+        None => show(&session.source(&selector, rev_a)?, None),
     }
 }
 

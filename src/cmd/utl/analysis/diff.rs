@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 
 use super::source::SourceArgs;
 use crate::cmd::analysis::{
-    DiffFlags, DiffPrinter, KeyComparison, SummaryFormat, warn_if_unmatched,
+    ComparedKeys, DiffFlags, DiffPrinter, KeyComparison, SummaryFormat, warn_if_unmatched,
 };
 use crate::cmd::offline::{CheckArgs, KeyInput, file_source, resolve};
 use crate::cmd::utl::UtlContext;
@@ -67,10 +67,12 @@ fn compare(args: &DiffArgs, context: &mut UtlContext) -> Result<Exit, Error> {
         _ => source.read(&inputs[0], rev_a, context, |a, context| {
             let last = inputs.len() - 1;
             source.read(&inputs[last], rev_b, context, |b, context| {
+                let files = [a, b].into_iter().filter_map(|side| side.key_file());
+                let keys = ComparedKeys::new(&selector, files, flags.verify());
                 let progress = Progress::start_while_printing(context.mode, "comparing");
                 let update = |done, total| progress.update(done, total);
                 let sides = [a.source(), b.source()];
-                Ok(printer.compare(sides, &selector, &update, format, &mut context.out)?)
+                Ok(printer.compare(sides, &keys, &update, format, &mut context.out)?)
             })
         }),
     }

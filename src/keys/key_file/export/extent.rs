@@ -63,9 +63,14 @@ impl Extent {
         self.0.is_empty()
     }
 
+    /// Returns the selections that a key must all be in, or `None` if the file may lack any key.
+    pub(crate) fn selectors(&self) -> Option<Vec<KeySelector>> {
+        self.0.iter().map(Selection::selector).collect()
+    }
+
     /// Returns a test for the keys of the extent.
     pub(crate) fn matcher(&self) -> impl Fn(&[u8]) -> bool + use<> {
-        let selectors: Option<Vec<_>> = self.0.iter().map(Selection::selector).collect();
+        let selectors = self.selectors();
         move |key| selectors.as_ref().is_some_and(|all| all.iter().all(|it| it.contains(key)))
     }
 }

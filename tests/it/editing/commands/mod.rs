@@ -2,6 +2,7 @@
 
 mod copy;
 mod del;
+mod diff;
 pub(super) mod edit;
 mod import;
 mod key_files;
