@@ -203,6 +203,36 @@ impl SignalTrap {
     }
 }
 
+/// Delays SIGINT, SIGTERM and SIGHUP. Dropping it lets a signal that has arrived end the process.
+pub(crate) struct DelayedTermination {
+    trap: SignalTrap,
+    signal: Option<Signal>,
+}
+
+impl DelayedTermination {
+    /// Signals that are ignored or already handled are left alone.
+    pub(crate) fn begin() -> Self {
+        let mut signals = TERMINATION_SIGNALS.to_vec();
+        signals.retain(|signal| is_default(*signal));
+        Self { trap: SignalTrap::install(&signals), signal: None }
+    }
+
+    pub(crate) fn is_pending(&mut self) -> bool {
+        self.signal = self.signal.or(self.trap.take());
+        self.signal.is_some()
+    }
+}
+
+impl Drop for DelayedTermination {
+    fn drop(&mut self) {
+        // Restore the actions first, so that no later signal is recorded and lost.
+        drop(SignalTrap(std::mem::take(&mut self.trap.0)));
+        if let Some(signal) = self.signal.or(self.trap.take()) {
+            let _ = raise(signal);
+        }
+    }
+}
+
 impl Drop for SignalTrap {
     fn drop(&mut self) {
         for (signal, action) in &self.0 {

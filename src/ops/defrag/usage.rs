@@ -3,10 +3,13 @@
 //! etcd counts the pages that a compaction has freed only at a later commit of its backend. A full
 //! or idle cluster makes no such commit, so its status keeps the size from before the compaction.
 
+use std::pin::pin;
 use std::time::Duration;
 
-use tokio::time::sleep;
+use tokio::time::{sleep, timeout};
 
+use super::rolling::PROBE_TIMEOUT;
+use crate::base::os::signals::DelayedTermination;
 use crate::client::{Client, Error};
 use crate::ops::survey::alarmed;
 use crate::pb::etcdserverpb::alarm_request::AlarmAction;
@@ -48,16 +51,36 @@ pub(super) async fn measure(
         if alarmed([&status].into_iter(), "NOSPACE").is_empty() {
             return Ok(status);
         }
-        let request = |action: AlarmAction| AlarmRequest {
-            action: action.into(),
-            member_id: NO_MEMBER,
-            alarm: AlarmType::Nospace.into(),
-        };
-        // Clear the alarm even if raising it has failed, because that request may still be applied.
-        let raised = member.alarm(request(AlarmAction::Activate)).await;
-        member.alarm(request(AlarmAction::Deactivate)).await?;
-        raised?;
+        finish_before_exit(raise_and_clear_alarm(member)).await?;
         sleep(COMMIT_TIME).await;
     }
     member.status().await
+}
+
+async fn raise_and_clear_alarm(member: &Client) -> Result<(), Error> {
+    let request = |action: AlarmAction| AlarmRequest {
+        action: action.into(),
+        member_id: NO_MEMBER,
+        alarm: AlarmType::Nospace.into(),
+    };
+    // Clear the alarm even if raising it has failed, because that request may still be applied.
+    let raised = member.alarm(request(AlarmAction::Activate)).await;
+    member.alarm(request(AlarmAction::Deactivate)).await?;
+    raised.map(drop)
+}
+
+/// Runs `work`. A signal ends the process only afterwards, or after [`PROBE_TIMEOUT`].
+async fn finish_before_exit<T>(work: impl Future<Output = T>) -> T {
+    const POLL_INTERVAL: Duration = Duration::from_millis(50);
+    let mut termination = DelayedTermination::begin();
+    let mut work = pin!(work);
+    while !termination.is_pending() {
+        if let Ok(result) = timeout(POLL_INTERVAL, &mut work).await {
+            return result;
+        }
+    }
+    let _ = timeout(PROBE_TIMEOUT, work).await;
+    drop(termination);
+    // The signal has ended the process.
+    std::future::pending().await
 }

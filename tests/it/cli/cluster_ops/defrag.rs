@@ -1,10 +1,19 @@
 //! `ekctl defrag` against `ekd`. `live::faults::defrag` covers clusters of several members.
 
+use std::os::unix::process::ExitStatusExt;
 use std::path::Path;
+use std::sync::atomic::AtomicI32;
+use std::sync::atomic::Ordering::SeqCst;
 
-use crate::support::process::{Server, start_command};
-use crate::support::sandbox::{self, EKD, Outcome};
+use etcdkit::pb::etcdserverpb::AlarmRequest;
+use etcdkit::pb::etcdserverpb::alarm_request::AlarmAction;
+use prost::Message;
+use rustix::process::{Pid, Signal, kill_process};
+
+use crate::support::process::{Server, start_command, wait_until};
+use crate::support::sandbox::{self, EKCTL, EKD, Outcome};
 use crate::support::shell::bash_command;
+use crate::support::slow_link::SlowLink;
 
 fn start(directory: &Path, flags: &[&str]) -> Server {
     start_command(sandbox::command(directory, EKD), directory, &[&["--ephemeral"], flags].concat())
@@ -55,6 +64,40 @@ fn alarm_is_cleared_only_when_there_is_room() {
     assert!(done.stdout.ends_with("Cleared the NOSPACE alarm\n"), "{done:?}");
     assert!(!has_history() && !has_alarm());
     run("ekctl put k v").ok();
+}
+
+#[test]
+fn signal_leaves_no_temporary_alarm() {
+    let home = tempfile::tempdir().unwrap();
+    let server = start(home.path(), &["--quota-backend-bytes=1000000"]);
+    let run = |script: &str| run(home.path(), &server.endpoint, script);
+    run("while head -c 300000 /dev/zero | ekctl put k; do :; done").ok();
+    let alarms = run("ekctl alarm list").ok();
+    static COMMAND: AtomicI32 = AtomicI32::new(0);
+    // The filter interrupts the command while it waits for the reply that confirms its alarm.
+    let link = SlowLink::start(&server.endpoint, |method, body| {
+        if method != "Alarm" {
+            return false;
+        }
+        let action = AlarmRequest::decode(body).unwrap().action();
+        if action == AlarmAction::Activate {
+            let pid = wait_until("the command runs", || Pid::from_raw(COMMAND.load(SeqCst)));
+            kill_process(pid, Signal::TERM).unwrap();
+        }
+        action == AlarmAction::Deactivate
+    });
+    let mut command = sandbox::command(home.path(), EKCTL);
+    command.args([
+        "defrag",
+        "--if=free>99%",
+        "--command-timeout=1m",
+        "--endpoints",
+        &link.endpoint,
+    ]);
+    let mut child = command.spawn().unwrap();
+    COMMAND.store(child.id().try_into().unwrap(), SeqCst);
+    assert_eq!(child.wait().unwrap().signal(), Some(Signal::TERM.as_raw()));
+    assert_eq!((link.calls(), run("ekctl alarm list").ok()), (1, alarms));
 }
 
 #[test]
