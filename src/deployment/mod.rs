@@ -40,8 +40,8 @@ pub(crate) use access::{
 };
 pub(crate) use command_line::EtcdCommandLine;
 pub(crate) use config::{
-    Requirement, UnitNeed, connection_settings, identity, load, load_for_client, load_process,
-    load_workload, read_named, service, target_service,
+    Requirement, UnitNeed, connection_settings, identity, is_pod_manifest, load, load_for_client,
+    load_process, load_workload, read_named, service, target_service,
 };
 pub(crate) use discover::{configured_wal, discover, settings_of};
 pub(crate) use error::Error;

@@ -6,6 +6,7 @@
 mod alarms;
 mod by_hand;
 mod command_line;
+mod forced_cluster;
 mod in_place;
 mod job;
 mod member;
@@ -14,6 +15,7 @@ mod owner;
 mod remedy;
 mod report;
 mod source;
+mod static_pod;
 mod target;
 mod undo;
 
@@ -28,6 +30,7 @@ use super::{Mode, UtlContext};
 use crate::base::text::shell::quote_path;
 use crate::cmd::parser::NATIVE_ONLY;
 use crate::cmd::{Error, Progress};
+use crate::deployment;
 use crate::format::data_dir::layout;
 use crate::maintain::{
     ClusterError, InitialCluster, PeerUrl, Release, Resolver, Restore, RestoreError, RestoreSource,
@@ -318,6 +321,9 @@ fn restore_members(
         }
         error => target::explain(error),
     })?;
+    for target in &targets {
+        check_settings(target.plan(), args, context)?;
+    }
     let first = targets.first().expect("a cluster has a member").plan();
     let wal_dir = args.source_wal_dir.as_deref();
     let mut job = RestoreJob::open(input, wal_dir, first.cluster, first.name, args, context)?;
@@ -353,6 +359,29 @@ fn restore_members(
         report::explain(&job, &decision, None);
     }
     Ok(report)
+}
+
+/// Applies the refusals that follow from this machine's settings for the directory of a new member.
+fn check_settings(
+    plan: &Restore<'_>,
+    args: &RestoreArgs,
+    context: &UtlContext,
+) -> Result<(), Error> {
+    if context.mode == Mode::Compat {
+        return Ok(());
+    }
+    // `--member` never writes to that WAL, because its directories are meant to be copied.
+    if !args.member.is_empty()
+        && let Some(wal) = NodeWal::of(plan.data_dir)
+    {
+        wal.refuse_segments(args, context)?;
+    }
+    if plan.cluster.names().nth(1).is_some()
+        && let Some(settings) = deployment::settings_of(plan.data_dir)
+    {
+        forced_cluster::check(&settings, args, context)?;
+    }
+    Ok(())
 }
 
 fn lookup(address: &str) -> Result<std::net::SocketAddr, String> {

@@ -57,6 +57,12 @@ pub(crate) fn load_for_client(file: &Path, root: &NodeRoot) -> Result<MemberSett
     Ok(settings)
 }
 
+/// Returns whether `file` is readable, and describes a Pod.
+pub(crate) fn is_pod_manifest(file: &Path) -> bool {
+    let Ok(text) = read_named(file) else { return false };
+    parse_yaml(file, &text).is_ok_and(|document| Manifest::from_document(&document).is_some())
+}
+
 /// Reads the arguments, the variables and the config file of a running etcd.
 pub(crate) fn load_process(pid: u32) -> Result<MemberSettings, Error> {
     let process = EtcdProcess::open(pid)?;

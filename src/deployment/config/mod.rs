@@ -18,6 +18,6 @@ mod unit_needs;
 mod words;
 mod workload;
 
-pub(crate) use load::{load, load_for_client, load_process, read_named};
+pub(crate) use load::{is_pod_manifest, load, load_for_client, load_process, read_named};
 pub(crate) use unit_needs::{Requirement, UnitNeed};
 pub(crate) use workload::{connection_settings, identity, load_workload, service, target_service};

@@ -2,6 +2,7 @@
 
 use std::path::Path;
 
+use super::static_pod::StaticPod;
 use super::{RestoreArgs, UtlContext, is_given};
 use crate::base::excerpt::Url;
 use crate::base::text::shell::{quote, quote_path};
@@ -22,11 +23,23 @@ pub(super) fn without(omitted: &[&str], args: &RestoreArgs, context: &UtlContext
     words.extend(args.args.iter().map(|it| quote_path(Path::new(it))));
     for given in &context.given {
         let name = given.name.as_str();
-        if !omitted.contains(&name) && !["dry-run", "write-out"].contains(&name) {
-            words.extend(given.canonical().iter().map(|it| quote(&it.to_string_lossy())));
+        if omitted.contains(&name) || ["dry-run", "write-out"].contains(&name) {
+            continue;
         }
+        if name == "config"
+            && let Some(pod) = pod_to_stop(args)
+        {
+            words.push(format!("--config={}", quote_path(&pod.parked)));
+            continue;
+        }
+        words.extend(given.canonical().iter().map(|it| quote(&it.to_string_lossy())));
     }
     words.join(" ")
+}
+
+/// Returns the static Pod whose manifest moves between a dry run and the restore.
+pub(super) fn pod_to_stop(args: &RestoreArgs) -> Option<StaticPod> {
+    if args.dry_run { StaticPod::of(args.config.as_deref()?) } else { None }
 }
 
 /// Returns the user's command with the members, the token and the bump spelled out.

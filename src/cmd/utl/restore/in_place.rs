@@ -8,11 +8,13 @@ use super::member::TargetMember;
 use super::owner::NewFiles;
 use super::report::{self, RestoreReport};
 use super::{
-    RestoreArgs, UtlContext, by_hand, command_line, is_given, parse_cluster, remedy, target, undo,
+    RestoreArgs, UtlContext, by_hand, command_line, forced_cluster, is_given, parse_cluster,
+    remedy, target, undo,
 };
 use crate::base::diagnostic::Diagnostic;
 use crate::base::text::shell::{quote, quote_path};
 use crate::cmd::{Error, Exit, Progress};
+use crate::deployment;
 use crate::doctor::repair::MemberIdentity;
 use crate::format::data_dir::layout;
 use crate::inspect::restored::{only_member, stored_members};
@@ -50,7 +52,8 @@ pub(super) fn run(
     context: &UtlContext,
 ) -> Result<RestoreReport, Error> {
     let member = &TargetMember::of(args, context)?;
-    let paths = MemberPaths::check(member.directories()).map_err(target::explain)?;
+    let explain = if member.is_configured() { target::explain_configured } else { target::explain };
+    let paths = MemberPaths::check(member.directories()).map_err(explain)?;
     let mut target = None;
     if !args.dry_run {
         let locked = InPlaceTarget::lock(&paths, context.reader.opening.timeout);
@@ -91,8 +94,8 @@ fn own_wal(input: &Path, paths: &MemberPaths<'_>) -> Option<PathBuf> {
 impl InPlace<'_> {
     fn run(&self) -> Result<RestoreReport, Error> {
         let (name, cluster) = self.choose_cluster()?;
-        if cluster.names().nth(1).is_some() && !self.args.force {
-            self.expect_shared_source()?;
+        if cluster.names().nth(1).is_some() {
+            self.check_as_one_of_several()?;
         }
         let job = self.open(&cluster, &name);
         let mut job = job.map_err(|error| self.add_harms(error, &cluster, &name))?;
@@ -126,6 +129,10 @@ impl InPlace<'_> {
             if self.used.is_none() || self.member.user.is_some() {
                 new_files.warn_about_owner(self.member.user, self.context);
             }
+        }
+        // With old data there, the settings can have the path inside a container.
+        if self.used.is_none() {
+            self.member.warn_about_other_directory(self.context);
         }
         self.advise_on_other_hosts(&job.request, old.as_ref(), cluster_id);
         report::explain(&job, &decision, old.as_ref());
@@ -205,6 +212,19 @@ impl InPlace<'_> {
 
     fn has_stored_peers(&self) -> bool {
         self.stored.as_ref().is_some_and(|stored| stored_members(stored).len() > 1)
+    }
+
+    fn check_as_one_of_several(&self) -> Result<(), Error> {
+        let Self { args, context, .. } = self;
+        if !args.force {
+            self.expect_shared_source()?;
+        }
+        if let Some(settings) = &self.member.settings {
+            forced_cluster::check(settings, args, context)?;
+        } else if let Some(settings) = deployment::settings_of(self.paths.data_dir) {
+            forced_cluster::check(&settings, args, context)?;
+        }
+        Ok(())
     }
 
     /// The same path is other data on each host, and members that differ form a healthy cluster.
@@ -296,7 +316,7 @@ impl InPlace<'_> {
         let mut urls = member.peer_urls.clone();
         // Fill in the name and the URLs from the stored data. An environment file can leave them to
         // the unit, or to etcd's defaults.
-        if member.is_configured || !is_partial {
+        if member.is_configured() || !is_partial {
             name = name.or(own.name.filter(|name| !name.is_empty()));
             urls =
                 urls.or(own.peer_urls.filter(|urls| !urls.is_empty()).map(|urls| urls.join(",")));
@@ -304,7 +324,9 @@ impl InPlace<'_> {
         let is_alone = self.stored.as_ref().and_then(only_member).is_some();
         let (name, urls, list) = match (name, urls, list) {
             (Some(name), Some(urls), Some(list)) => (name, urls, list.clone()),
-            (Some(name), Some(urls), None) if is_alone && (member.is_configured || !is_partial) => {
+            (Some(name), Some(urls), None)
+                if is_alone && (member.is_configured() || !is_partial) =>
+            {
                 let list = Vec::from_iter(urls.split(',').map(|url| format!("{name}={url}")));
                 (name, urls, list.join(","))
             }
@@ -331,7 +353,7 @@ impl InPlace<'_> {
         let members = self.stored.as_ref().map(stored_members).unwrap_or_default();
         let own = MemberIdentity::stored(&self.stored_self().unwrap_or_default());
         let is_alone = self.stored.as_ref().and_then(only_member).is_some();
-        let lacks_only_list = member.is_configured && knows_member;
+        let lacks_only_list = member.is_configured() && knows_member;
         let reason = if members.len() > 1 {
             "the old data has several members"
         } else if lacks_only_list {

@@ -3,10 +3,11 @@
 use std::path::{Path, PathBuf};
 
 use super::node_wal::NodeWal;
+use super::static_pod::{self, StaticPod};
 use super::{RestoreArgs, UtlContext};
 use crate::cmd::Error;
 use crate::deployment::server_config::Flag;
-use crate::deployment::{self, Installer, NodeRoot};
+use crate::deployment::{self, Installer, MemberSettings, NodeRoot};
 use crate::format::data_dir::layout;
 use crate::maintain::{DiskError, FileOwner};
 use crate::recovery::preflight::MemberDirectories;
@@ -15,14 +16,13 @@ use crate::recovery::preflight::MemberDirectories;
 pub(super) struct TargetMember {
     data_dir: PathBuf,
     wal_dir: Option<PathBuf>,
-    pub(super) is_configured: bool,
-    /// The configuration confirms the data directory.
-    has_configured_path: bool,
     pub(super) name: Option<String>,
     /// The value of `--initial-advertise-peer-urls`.
     pub(super) peer_urls: Option<String>,
     /// The user that runs etcd.
     pub(super) user: Option<u32>,
+    /// What `--config` has.
+    pub(super) settings: Option<MemberSettings>,
 }
 
 impl TargetMember {
@@ -45,7 +45,9 @@ impl TargetMember {
             ..Self::default()
         };
         if let Some(file) = &args.config {
-            member = member.complete_from(file)?;
+            // The line of a dry run also works before the manifest has moved.
+            let unmoved = if file.exists() { None } else { StaticPod::of(file) };
+            member = member.complete_from(unmoved.as_ref().map_or(file, |pod| &pod.active))?;
         } else if data_dir.as_os_str().is_empty() {
             return Err(Error::usage(
                 "--in-place needs the --data-dir of one member, or its --config",
@@ -62,7 +64,8 @@ impl TargetMember {
 
     /// Never takes `--initial-cluster` from `file`, because it differs between kubeadm's nodes.
     fn complete_from(self, file: &Path) -> Result<Self, Error> {
-        let settings = deployment::load(file, &NodeRoot::default())?;
+        let settings = deployment::load(file, &NodeRoot::default())
+            .map_err(|error| Error::from(error).hints(static_pod::moved_hint(file)))?;
         if let Some(supervisor) = settings.installer.and_then(Installer::supervisor) {
             return Err(Error::new(format!("{supervisor} has its own restore command"))
                 .hint("see \"k3s and RKE2\" in docs/guides/lost-quorum.md"));
@@ -78,12 +81,12 @@ impl TargetMember {
         } else {
             self.data_dir
         };
-        let has_configured_path = settings.has_data_dir(&data_dir);
-        let is_other_directory = !has_configured_path && settings.data_dir().is_ok();
         let wal_dir = match self.wal_dir {
             // Refuse, because the configured member would be left with its old database and the new
             // WAL.
-            None if is_other_directory && settings.is_set(Flag::WalDir) => {
+            None if names_other_directory(&settings, &data_dir)
+                && settings.is_set(Flag::WalDir) =>
+            {
                 return Err(Error::usage(format!(
                     "the WAL directory in {} belongs to another --data-dir",
                     file.display()
@@ -102,12 +105,28 @@ impl TargetMember {
                 known => known,
             },
             data_dir,
-            is_configured: true,
-            has_configured_path,
             name: self.name.or(facts.name),
             peer_urls: self.peer_urls.or(facts.peer_urls.map(|urls| urls.join(","))),
             user,
+            settings: Some(settings),
         })
+    }
+
+    pub(super) fn is_configured(&self) -> bool {
+        self.settings.is_some()
+    }
+
+    /// Says that etcd would start with its old data, if the settings name another directory.
+    pub(super) fn warn_about_other_directory(&self, context: &UtlContext) {
+        if let Some(settings) = &self.settings
+            && names_other_directory(settings, &self.data_dir)
+        {
+            context.warn(format_args!(
+                "{} names another data directory; change it to {} before you start etcd",
+                settings.place(),
+                self.data_dir.display()
+            ));
+        }
     }
 
     /// Returns etcd's user, if this process can give files to it.
@@ -127,10 +146,24 @@ impl TargetMember {
     }
 
     pub(super) fn directories(&self) -> MemberDirectories<'_> {
+        // The user confirms another directory than the configured one by creating it.
+        let is_configured = (self.settings.as_ref()).is_some_and(|settings| {
+            settings.has_data_dir(&self.data_dir) || is_new(&self.data_dir)
+        });
         MemberDirectories {
             data_dir: &self.data_dir,
             wal_dir: self.wal_dir.as_deref(),
-            is_configured: self.has_configured_path,
+            is_configured,
         }
     }
+}
+
+fn names_other_directory(settings: &MemberSettings, data_dir: &Path) -> bool {
+    !settings.has_data_dir(data_dir) && settings.data_dir().is_ok()
+}
+
+/// Returns whether `directory` exists and is empty, as a new file system is.
+fn is_new(directory: &Path) -> bool {
+    let Ok(mut entries) = directory.read_dir() else { return false };
+    entries.all(|entry| entry.is_ok_and(|entry| entry.file_name() == "lost+found"))
 }

@@ -39,7 +39,7 @@ impl NodeWal {
         context: &UtlContext,
     ) -> Result<bool, Error> {
         if holds_wal(&self.directory) {
-            self.refuse(args, context)?;
+            self.refuse_segments(args, context)?;
             return Ok(false);
         }
         self.announce(context);
@@ -62,9 +62,7 @@ impl NodeWal {
                 return Ok(false);
             }
         } else if holds_wal(&data_dir.join(layout::WAL)) {
-            if holds_wal(&self.directory) {
-                self.refuse(args, context)?;
-            }
+            self.refuse_segments(args, context)?;
             return Ok(false);
         } else if let Some(old) = OldMember::current(data_dir, Some(&self.directory))
             && let Some(reason) = old.wal_mismatch(&context.reader.opening)
@@ -90,8 +88,15 @@ impl NodeWal {
         )));
     }
 
-    /// Refuses to leave the old segments in this directory.
-    fn refuse(&self, args: &RestoreArgs, context: &UtlContext) -> Result<(), Error> {
+    /// Refuses to leave old segments in this directory.
+    pub(super) fn refuse_segments(
+        &self,
+        args: &RestoreArgs,
+        context: &UtlContext,
+    ) -> Result<(), Error> {
+        if !holds_wal(&self.directory) {
+            return Ok(());
+        }
         let text = format!(
             "etcd would start with the old WAL in {}, which {} names",
             self.directory.display(),
@@ -101,8 +106,17 @@ impl NodeWal {
             context.warn(text);
             return Ok(());
         }
+        let config = quote_path(&self.file);
+        let remedy = if args.member.is_empty() {
+            format!("to replace that WAL too, add --config {config}")
+        } else {
+            format!(
+                "to replace that WAL too, restore this member alone, with --config {config} and \
+                 --initial-cluster in place of --out and --member"
+            )
+        };
         Err(Error::new(text)
-            .hint(format!("to replace that WAL too, add --config {}", quote_path(&self.file)))
+            .hint(remedy)
             .hint("if etcd does not run with these settings, add --force"))
     }
 }

@@ -15,6 +15,8 @@ use crate::recovery::preflight::{BumpReason, OldCluster, RestoreDecision, Restor
 pub(super) struct RestoreReport {
     /// The line that introduces `command` after a dry run. A restore has none.
     instruction: Option<String>,
+    /// The command that stops a static Pod after a dry run.
+    stop_command: Option<String>,
     decision: RestoreDecision,
     initial_cluster: String,
     members: Vec<RestoredMember>,
@@ -54,6 +56,7 @@ impl RestoreReport {
         };
         Self {
             instruction: args.dry_run.then(|| instruction(job).to_owned()),
+            stop_command: command_line::pod_to_stop(args).map(|pod| pod.stop_command()),
             decision: decision.clone(),
             initial_cluster: command_line::entries(request.cluster),
             members: Vec::new(),
@@ -144,6 +147,12 @@ impl Show for RestoreReport {
         let Some(instruction) = &self.instruction else { return Ok(()) };
         for member in &self.members {
             writeln!(out, "would restore {}", member.describe())?;
+        }
+        if let Some(stop) = &self.stop_command {
+            writeln!(
+                out,
+                "to stop etcd, move these files until after the restore, and wait until it has exited:\n  {stop}"
+            )?;
         }
         writeln!(out, "{instruction}\n  {}", self.command)
     }

@@ -1,5 +1,7 @@
 //! Explains why a directory cannot take a restore.
 
+use std::io::ErrorKind;
+
 use crate::base::text::shell::quote_path;
 use crate::cmd::Error;
 use crate::format::data_dir::layout;
@@ -8,6 +10,22 @@ use crate::recovery::preflight::TargetError;
 
 const EMPTY_DISK: &str = "--in-place needs the member's existing data directory; on an empty disk, \
     use --config, or leave out --in-place";
+
+/// Like [`explain`], for a restore with `--config`.
+pub(super) fn explain_configured(error: TargetError) -> Error {
+    let hint = match &error {
+        TargetError::Missing { path, source } if source.kind() == ErrorKind::NotFound => format!(
+            "the configuration does not name this directory; to restore there, first run `mkdir -p \
+             {}`",
+            quote_path(path)
+        ),
+        TargetError::Missing { .. } | TargetError::NoMember { .. } => {
+            "pass etcd's data directory as --data-dir, or an empty directory".to_owned()
+        }
+        _ => return explain(error),
+    };
+    Error::new(error).hint(hint)
+}
 
 pub(super) fn explain(error: TargetError) -> Error {
     let hints = match &error {

@@ -1,6 +1,7 @@
 //! `snapshot restore --in-place`.
 
 mod plan;
+mod settings;
 mod undo;
 
 use std::fs::{self, File};
