@@ -8,11 +8,16 @@ use std::io::{self, Write};
 use super::super::Progress;
 use super::super::output::{OutputOptions, Show, ShowError, json, table};
 use super::UtlContext;
+use super::snapshot::{checks_hash, report_wrong_hash};
+use crate::base::os::parallel;
 use crate::cmd::utl::cli::reader_timeout;
-use crate::cmd::{Error, formats};
+use crate::cmd::{Error, Exit, formats};
+use crate::inspect::verify::find_wrong_hash;
 use crate::inspect::{self, HashKvReport};
 
 /// Compute the key history hash that members use to compare their data
+///
+/// If a snapshot's SHA-256 is wrong, ekutl prints the result and exits with code 1.
 #[derive(Debug, clap::Args)]
 #[command(
     override_usage = "hashkv <filename>",
@@ -34,16 +39,22 @@ pub(super) struct HashkvArgs {
     args: Vec<OsString>,
 }
 
-pub(super) fn run(args: &HashkvArgs, context: &mut UtlContext) -> Result<(), Error> {
+pub(super) fn run(args: &HashkvArgs, context: &mut UtlContext) -> Result<Exit, Error> {
     let output = context.output()?;
     let file = args.args.first().expect("the line has exactly one argument");
     let path = context.reader.database(file)?;
     let progress = Progress::start(context.mode, "hashing");
-    let report = inspect::with_database(&path, &context.reader.opening, |database| {
-        inspect::hashkv(database.tx(), args.rev)
-    })?;
+    let checks_hash = checks_hash(&path, context);
+    let (report, wrong_hash) =
+        inspect::with_database(&path, &context.reader.opening, |database| {
+            let hash = || if checks_hash { find_wrong_hash(database) } else { Ok(None) };
+            let (wrong_hash, report) =
+                parallel::join(hash, || inspect::hashkv(database.tx(), args.rev));
+            Ok::<_, inspect::HistoryError>((report?, wrong_hash?))
+        })?;
     drop(progress);
-    context.show(&output, &report)
+    context.show(&output, &report)?;
+    report_wrong_hash(wrong_hash, &path, context)
 }
 
 impl HashKvReport {

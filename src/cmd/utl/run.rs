@@ -85,7 +85,7 @@ fn run(arguments: &[OsString], mode: Mode) -> Exit {
         Command::Snapshot(command) => snapshot::run(&command, &mut context),
         Command::Defrag(args) => defrag::run(&args, &mut context).map(|()| Exit::Success),
         Command::Migrate(args) => migrate::run(&args, &mut context).map(|()| Exit::Success),
-        Command::Hashkv(args) => hashkv::run(&args, &mut context).map(|()| Exit::Success),
+        Command::Hashkv(args) => hashkv::run(&args, &mut context),
         Command::Get(args) => get::run(&args, &mut context).map(|()| Exit::Success),
         Command::Check(args) => super::check::run(&args, &mut context),
         Command::Logs(args) => super::logs::run(&args, &mut context),

@@ -5,7 +5,9 @@
 mod list;
 
 use std::ffi::OsString;
+use std::fmt::Display;
 use std::io::{self, Write};
+use std::path::Path;
 use std::time::Duration;
 
 use super::super::Progress;
@@ -97,8 +99,7 @@ fn status(args: &StatusArgs, context: &mut UtlContext) -> Result<Exit, Error> {
         opening.timeout = Some(Duration::ZERO);
     }
     let progress = Progress::start(context.mode, "checking and hashing");
-    // etcdutl does not read the SHA-256.
-    let checks_hash = context.mode == Mode::Native && !path.is_dir();
+    let checks_hash = checks_hash(&path, context);
     let (status, wrong_hash) = inspect::with_database(&path, &opening, |database| {
         let hash = || if checks_hash { find_wrong_hash(database) } else { Ok(None) };
         let (wrong_hash, status) = parallel::join(hash, || inspect::status(database));
@@ -114,6 +115,20 @@ fn status(args: &StatusArgs, context: &mut UtlContext) -> Result<Exit, Error> {
         ));
     }
     context.show(&output, &status)?;
+    report_wrong_hash(wrong_hash, &path, context)
+}
+
+/// etcdutl does not read the SHA-256, and a data directory has none.
+pub(super) fn checks_hash(path: &Path, context: &UtlContext) -> bool {
+    context.mode == Mode::Native && !path.is_dir()
+}
+
+/// Ends a command that has printed its result for the file at `path`.
+pub(super) fn report_wrong_hash(
+    wrong_hash: Option<impl Display>,
+    path: &Path,
+    context: &mut UtlContext,
+) -> Result<Exit, Error> {
     let Some(problem) = wrong_hash else { return Ok(Exit::Success) };
     context.out.flush()?;
     // The exit code reports a finding, so --strict-exit must not change it.

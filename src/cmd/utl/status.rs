@@ -14,11 +14,10 @@ use crate::format::input::InputSubject;
 use crate::inspect::logs;
 use crate::recovery::overview::{ContentFigures, FileSpan, InputKind, InputOverview};
 use crate::recovery::{self, RecoveryInput, source};
-use crate::store::ReplayEnd;
 
 /// Summarize a data directory, snapshot or archive
 ///
-/// The figures of a data directory include the committed writes that are only in its WAL. If a
+/// The figures of a data directory include the writes that are only in its WAL, as `get` does. If a
 /// part of the input is unreadable, or a snapshot's SHA-256 is wrong, the command shows the rest and
 /// exits with code 1. It does not look for all damage; `ekutl verify` does.
 #[derive(Debug, clap::Args)]
@@ -65,10 +64,10 @@ pub(super) fn run(args: &StatusArgs, context: &mut UtlContext) -> Result<Exit, E
 fn read(input: RecoveryInput<'_>, context: &UtlContext) -> Result<InputOverview, Error> {
     let progress = Progress::start(context.mode, "reading");
     let overview = InputOverview::read(input, |scanned| {
-        let replayed = source::replay(input, scanned, ReplayEnd::Committed);
+        let is_running = input.is_running().map_err(|error| error.to_string())?;
+        let replayed = source::replay(input, scanned, source::replay_end(None, is_running));
         drop(progress);
         let replayed = replayed.map_err(|error| error.to_string())?;
-        let is_running = input.is_running().map_err(|error| error.to_string())?;
         let end = if is_running { None } else { source::describe_end(&replayed) };
         for warning in replayed.warnings.iter().cloned().chain(end) {
             context.warn(format_args!("{}: {warning}", input.path.display()));

@@ -244,7 +244,8 @@ impl CheckedInput {
     }
 }
 
-fn replay_end(include_uncommitted: Option<bool>, is_running: bool) -> ReplayEnd {
+/// Returns how far a reader replays the WAL. `include_uncommitted` is the user's choice, if any.
+pub(crate) fn replay_end(include_uncommitted: Option<bool>, is_running: bool) -> ReplayEnd {
     match include_uncommitted {
         Some(true) => ReplayEnd::Last,
         // A running member commits or discards these entries within moments.

@@ -1,11 +1,13 @@
 //! `ekutl snapshot list`: checks each snapshot in a directory.
 
+use std::collections::BTreeSet;
 use std::ffi::OsString;
 use std::io::{self, Write};
 use std::path::{Path, PathBuf};
 
 use serde::Serialize;
 
+use crate::backup::is_backup;
 use crate::base::calendar::Timestamp;
 use crate::base::os::parallel;
 use crate::cmd::analysis::SummaryFormat;
@@ -21,9 +23,11 @@ use crate::inspect::{self, BoltError, Database, OpenError};
 /// List and check the snapshots in a directory
 ///
 /// The oldest file comes first. A snapshot stores no time, so the list shows when each file was
-/// modified. Other files and subdirectories are skipped. The exit code is 1 if a snapshot is
-/// damaged, and otherwise 2 if a file cannot be read. An encrypted file without an identity is
-/// listed as not checked, and does not change the exit code.
+/// modified. Other files and subdirectories are skipped. A file that is named like a snapshot and
+/// is none counts as damaged. So does one whose name differs from a listed one only in digits.
+///
+/// The exit code is 1 if a snapshot is damaged. Otherwise it is 2 if a file cannot be read, or if no
+/// file was checked. An encrypted file without an identity is listed as not checked.
 #[derive(Debug, clap::Args)]
 #[command(
     override_usage = "list <directory>",
@@ -79,43 +83,39 @@ pub(super) fn run(args: &ListArgs, context: &mut UtlContext) -> Result<Exit, Err
     };
     let directory = Path::new(directory);
     let format = SummaryFormat::of(context.output()?.format);
-    let files = find_files(directory)
-        .map_err(|error| Error::new(format!("cannot list {}: {error}", directory.display())))?;
-    let mut snapshots = Vec::new();
-    for (modified, file) in files {
-        let Some(check) = check_file(&file, context) else { continue };
-        let name = file.file_name().unwrap_or_default().to_string_lossy().into_owned();
-        let modified = format!("{}T{}Z", modified.date(), modified.clock());
-        snapshots.push(ListedSnapshot { name, modified, check });
-    }
-    if snapshots.is_empty() {
-        context.note(format_args!(
-            "{} has no snapshot files; `ekutl backup list` reads a continuous backup",
-            directory.display()
-        ));
-    }
-    let exit = if snapshots.iter().any(|snapshot| snapshot.check.damaged) {
+    let files = find_files(directory).map_err(|error| {
+        Error::with(Exit::CannotTell, format!("cannot list {}: {error}", directory.display()))
+    })?;
+    let snapshots = check_files(&files, context);
+    let checks = || snapshots.iter().map(|snapshot| &snapshot.check);
+    let exit = if checks().any(|check| check.damaged) {
         Exit::Error
-    } else if snapshots.iter().any(|snapshot| snapshot.check.is_unreadable) {
+    } else if checks().any(|check| check.is_unreadable) {
         Exit::CannotTell
-    } else {
+    } else if checks().any(|check| check.problem.is_none()) {
         Exit::Success
+    } else {
+        let name = directory.display();
+        context.note(if is_backup(directory) {
+            format!("{name} is a continuous backup, which `ekutl backup list` reads")
+        } else if snapshots.is_empty() {
+            format!("{name} has no snapshot files; subdirectories are not searched")
+        } else {
+            format!("no file in {name} could be checked")
+        });
+        Exit::CannotTell
     };
     format.write(&SnapshotList { snapshots }, &mut context.out, write_text)?;
     Ok(exit)
 }
 
-/// Returns the files that may be snapshots with their modification times, oldest first.
+/// Returns the files with their modification times, oldest first.
 fn find_files(directory: &Path) -> io::Result<Vec<(Timestamp, PathBuf)>> {
     let mut files = Vec::new();
     for entry in directory.read_dir()? {
         let file = entry?.path();
         match file.metadata() {
-            Ok(metadata)
-                if metadata.is_file() && (is_named_snapshot(&file) || may_be_backup(&file)) =>
-            {
-                files.push((metadata.modified()?.into(), file));
-            }
+            Ok(metadata) if metadata.is_file() => files.push((metadata.modified()?.into(), file)),
             // A link can dangle, and a running job can have removed the file.
             Err(error) if error.kind() != io::ErrorKind::NotFound && !file.is_symlink() => {
                 return Err(error);
@@ -127,13 +127,53 @@ fn find_files(directory: &Path) -> io::Result<Vec<(Timestamp, PathBuf)>> {
     Ok(files)
 }
 
-/// Returns `None` if the file turns out to be no snapshot.
-fn check_file(file: &Path, context: &UtlContext) -> Option<SnapshotCheck> {
+/// Checks the files that are snapshots, or are meant to be.
+fn check_files(files: &[(Timestamp, PathBuf)], context: &UtlContext) -> Vec<ListedSnapshot> {
+    let mut checks = Vec::new();
+    // The names of a series, such as those of k3s, differ only in their times.
+    let mut series = BTreeSet::new();
+    for (_, file) in files {
+        let is_named = is_named_snapshot(file);
+        let check = if is_named || may_be_backup(file) {
+            check_file(file, is_named, context)
+        } else {
+            None
+        };
+        if check.as_ref().is_some_and(|check| !check.is_unreadable) {
+            series.insert(name_without_digits(file));
+        }
+        checks.push(check);
+    }
+    let mut snapshots = Vec::new();
+    for ((modified, file), mut check) in files.iter().zip(checks) {
+        if check.is_none() && series.contains(&name_without_digits(file)) {
+            check = check_file(file, true, context);
+        }
+        let Some(check) = check else { continue };
+        let modified = format!("{}T{}Z", modified.date(), modified.clock());
+        snapshots.push(ListedSnapshot { name: name_of(file), modified, check });
+    }
+    snapshots
+}
+
+fn name_of(file: &Path) -> String {
+    file.file_name().unwrap_or_default().to_string_lossy().into_owned()
+}
+
+fn name_without_digits(file: &Path) -> String {
+    name_of(file).replace(|letter: char| letter.is_ascii_digit(), "")
+}
+
+/// Returns `None` if the file is no snapshot, unless its name says that it `is_meant` as one.
+fn check_file(file: &Path, is_meant: bool, context: &UtlContext) -> Option<SnapshotCheck> {
     // Accept an unknown format, so that a snapshot whose start is destroyed is listed as damaged.
     let options = InputOptions { accepts_unknown: true, ..context.reader.options.clone() };
     let opened = match input::open_for_checks(file, &options, WalChoice::Unused, context.mode) {
         Ok(opened) if opened.path().is_dir() => return None,
         Ok(opened) => opened,
+        Err(error) if error.is_no_backup() && is_meant => {
+            return Some(SnapshotCheck::failed(&error, true));
+        }
         Err(error) if error.is_no_backup() => return None,
         Err(error) if error.is_io() => return Some(SnapshotCheck::unreadable(&error)),
         Err(error) => {
@@ -146,7 +186,7 @@ fn check_file(file: &Path, context: &UtlContext) -> Option<SnapshotCheck> {
         Ok(check) => check,
         // Without a meta page, only its name or its blank start shows that this was a snapshot.
         Err(OpenError::Bolt(BoltError::NoMeta { .. } | BoltError::Empty { .. }))
-            if !is_named_snapshot(file) && matches!(is_blank(path), Ok(false)) =>
+            if !is_meant && matches!(is_blank(path), Ok(false)) =>
         {
             return None;
         }

@@ -296,6 +296,7 @@ async fn uncommitted_put_is_included_with_a_warning() {
         let outcome = sandbox.fails(format!("ekutl export input {flags}").trim_end(), 0, action);
         assert_eq!(parse(&outcome.stdout).unwrap().len(), keys);
     }
+    assert_eq!(sandbox.fails("ekutl status input -w json", 0, "included").json()["keys"], 21);
     sandbox.run("ekutl salvage --include-uncommitted input --out all.db");
     assert!(sandbox.succeeds("ekutl get pending all.db").stdout.starts_with("pending\n"));
     let history = sandbox.succeeds("ekutl history pending input --from-wal --who");
@@ -321,6 +322,7 @@ async fn uncommitted_range_delete_needs_a_choice() {
     let request = InternalRaftRequest { header, delete_range: Some(delete), ..Default::default() };
     let sandbox = with_uncommitted((EntryKind::Normal, request.encode_to_vec())).await;
     assert_eq!(sandbox.fails("ekutl export input", 1, "deletes a range of keys").stdout, "");
+    assert_eq!(sandbox.fails("ekutl status input -w json", 0, "left out").json()["keys"], 20);
     for (flag, keys) in
         [("--include-uncommitted=true", 5), ("--include-uncommitted=false", 20), ("--force", 20)]
     {

@@ -48,11 +48,14 @@ fn status_prints_its_result_and_fails_for_a_wrong_hash() {
             // etcdutl reports this revision.
             assert_eq!(outcome.json_lines()[0]["revision"], 703, "{outcome:?}");
         }
+        let hashed = sandbox.run("ekutl hashkv - -w json <input").exits(code);
+        assert_eq!(hashed.json_lines()[0]["hashRevision"], 703);
     }
     sandbox.fails("ekutl snapshot status input", 1, "input: the SHA-256 at the end does not match");
     sandbox.run("ekutl snapshot status input --strict-exit").exits(1);
     sandbox.write("input", changed_snapshot());
     sandbox.succeeds("etcdutl snapshot status input");
+    sandbox.succeeds("etcdutl hashkv input");
 }
 
 /// Creates the files in the directory `backups`, a day apart.
@@ -88,7 +91,7 @@ fn list_shows_only_snapshots_and_changes_nothing() {
         ("0000000000000002-00000000000002ca.snap", b"\x08\x01".to_vec()),
         ("job.log.zst", packed(b"a line\n")),
         ("program.zst", packed(b"\x7fELF\0\0")),
-        ("state.db", b"SQLite format 3\0".to_vec()),
+        ("state.sqlite", b"SQLite format 3\0".to_vec()),
         ("next.db.part", without_end(5000)),
     ]);
     let before = files(&sandbox.path("backups"));
@@ -126,6 +129,8 @@ fn list_fails_for_each_kind_of_damage_and_shows_the_rest() {
         ("etcd-20260106", with_meta_pages(0)),
         ("packed-20260106", packed(&with_meta_pages(0))),
         ("a.db.before-6.2", with_meta_pages(0xab)),
+        ("a.db.before-6-bytes", with_meta_pages(0xab)),
+        ("logged.db", [br#"{"level":"info","ts":1}"#, &read_fixture(SNAPSHOT)[..]].concat()),
     ] {
         let sandbox = with_backups(&[(name, content), ("sound.db", read_fixture(SNAPSHOT))]);
         let listed = list(&sandbox, 1);
@@ -141,4 +146,24 @@ fn list_does_not_pass_a_file_that_it_cannot_read() {
     let mut command = sandbox.command("ekutl snapshot list backups");
     let outcome = Outcome::from(command.env("TMPDIR", "missing").output().unwrap()).exits(2);
     assert!(outcome.stdout.contains("not checked: backups/a.db.zst"), "{outcome:?}");
+}
+
+#[test]
+fn list_fails_for_an_empty_file_only_in_a_series() {
+    for (name, code) in [("etcd-snapshot-node1-1799443200", 1), ("etcd-snapshot.lock", 0)] {
+        let sound = ("etcd-snapshot-node1-1799400000", read_fixture(SNAPSHOT));
+        assert_eq!(
+            list(&with_backups(&[(name, Vec::new()), sound]), code).len(),
+            1 + code as usize
+        );
+    }
+}
+
+#[test]
+fn list_that_has_checked_nothing_fails() {
+    let encrypted = ("a.db.age", b"age-encryption.org/v1\n".to_vec());
+    assert_eq!(list(&with_backups(&[encrypted]), 2).len(), 1);
+    let sandbox = with_backups(&[]);
+    sandbox.fails("ekutl snapshot list backups", 2, "has no snapshot files");
+    sandbox.fails("ekutl snapshot list missing", 2, "cannot list missing");
 }
