@@ -52,7 +52,11 @@ impl MockS3 {
 
     /// Imitates a service that answers for a folder as if it were an empty object.
     pub(super) fn add_empty_object(&self, key: &str) {
-        self.0.lock().unwrap().objects.insert(key.to_owned(), Bytes::new());
+        self.add_object(key, Vec::new());
+    }
+
+    pub(super) fn add_object(&self, key: &str, content: Vec<u8>) {
+        self.0.lock().unwrap().objects.insert(key.to_owned(), content.into());
     }
 
     pub(super) fn objects(&self) -> BTreeMap<String, Bytes> {
@@ -92,11 +96,16 @@ async fn serve(listener: TcpListener, state: Arc<Mutex<State>>) {
     }
 }
 
-/// Returns a query parameter. The tests use no other escaped character than the slash.
+/// The tests use no other escaped characters than these.
+fn unescape(text: &str) -> String {
+    text.replace("%2F", "/").replace("%C3%A9", "é").replace("%7E", "~")
+}
+
+/// Returns a query parameter.
 pub(super) fn parameter(request: &Parts, name: &str) -> Option<String> {
     let pairs = request.uri.query()?.split('&');
     let mut pairs = pairs.map(|pair| pair.split_once('=').unwrap_or((pair, "")));
-    pairs.find(|(key, _)| *key == name).map(|(_, value)| value.replace("%2F", "/"))
+    pairs.find(|(key, _)| *key == name).map(|(_, value)| unescape(value))
 }
 
 fn xml(text: String) -> (u16, Bytes) {
@@ -114,7 +123,7 @@ impl State {
         if let Some((status, text)) = self.rule.as_mut().and_then(|rule| rule(request)) {
             return refuse(status, text);
         }
-        let key = request.uri.path().strip_prefix("/bucket/").unwrap_or_default().to_owned();
+        let key = unescape(request.uri.path().strip_prefix("/bucket/").unwrap_or_default());
         let has = |name| parameter(request, name).is_some();
         match request.method {
             Method::GET if has("list-type") => self.list(request),

@@ -15,4 +15,6 @@ mod recording;
 mod restores;
 mod retention;
 mod s3;
+#[cfg(feature = "encryption")]
+mod safeguards;
 mod service;
