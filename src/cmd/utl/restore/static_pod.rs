@@ -4,9 +4,9 @@
 
 use std::path::{Path, PathBuf};
 
-use crate::base::disk::parent_of;
 use crate::base::text::shell::quote_path;
 use crate::deployment::is_pod_manifest;
+use crate::maintain::parent_of;
 
 const DIRECTORY: &str = "manifests";
 const API_SERVER: &str = "kube-apiserver.yaml";
