@@ -25,9 +25,25 @@ const DISCOVERY_KEYS: i64 = 250;
 /// The most keys that a scan of one level requests for each key that it needed of the last page.
 /// etcd before 3.7 loads the value of every key that it returns.
 const LEVEL_GROWTH: i64 = 32;
-/// Each page of a level is this many keys longer than the last. That bounds the requests for many
-/// small subdirectories, each of which makes etcd count the remaining keys.
+/// Each page of a level is this many keys longer than the last, until whole subdirectories fit.
+/// That bounds the requests, each of which makes etcd count the remaining keys.
 const LEVEL_STEP: i64 = 8;
+
+/// What a scan of one level knows of its pages so far.
+struct LevelPages {
+    count: i64,
+    /// The keys of the last page that were no repeats of a subdirectory.
+    needed: i64,
+    /// The keys of the last page before the subdirectory in which it ended.
+    complete: i64,
+}
+
+impl LevelPages {
+    /// Pages stay short while each ends in a large subdirectory, and double while skipping saves little.
+    fn next_limit(&self) -> i64 {
+        self.needed * LEVEL_GROWTH + 2 * self.complete + self.count * LEVEL_STEP
+    }
+}
 
 pub(crate) fn range_of(scope: &KeyScope) -> RangeRequest {
     match scope {
@@ -155,9 +171,7 @@ pub(super) struct Scan<'a> {
     is_started: bool,
     /// The number of keys that fit in a page, judging by the last one.
     fitting: usize,
-    /// The number of pages that a scan of one level has read, and of keys that it needed of the last.
-    level_pages: i64,
-    needed: i64,
+    level: LevelPages,
     /// The first pages of the next ranges. `None` stands for a range that the user may not read.
     first_pages: VecDeque<Option<RangeResponse>>,
     pipeline: Pipeline,
@@ -183,8 +197,7 @@ impl<'a> Scan<'a> {
             cursors,
             is_started: false,
             fitting: FIRST_PAGES_KEYS,
-            level_pages: 0,
-            needed: 1,
+            level: LevelPages { count: 0, needed: 1, complete: 0 },
             first_pages: VecDeque::new(),
             pipeline: Pipeline::default(),
             done: 0,
@@ -203,17 +216,22 @@ impl<'a> Scan<'a> {
         level: Level<'_>,
         selector: &KeySelector,
     ) -> Result<Option<Vec<KeyValue>>, Error> {
-        let limit = self.needed * LEVEL_GROWTH + self.level_pages * LEVEL_STEP;
-        let Some(mut page) = self.next_page_up_to(limit).await? else { return Ok(None) };
+        let Some(mut page) = self.next_page_up_to(self.level.next_limit()).await? else {
+            return Ok(None);
+        };
         if page.is_empty() {
             return Ok(Some(page));
         }
         let received = page.len();
         let mut listed: Option<Bytes> = None;
+        // The number of keys since the last needed one.
+        let mut skipped = 0;
         page.retain(|pair| {
             if listed.as_ref().is_some_and(|name| pair.key.starts_with(name)) {
+                skipped += 1;
                 return false;
             }
+            skipped = 0;
             let name = level.subdirectory(&pair.key).filter(|_| selector.contains(&pair.key));
             listed = name.map(|name| pair.key.slice_ref(name));
             true
@@ -221,10 +239,11 @@ impl<'a> Scan<'a> {
         if let (Some(name), Some(cursor)) = (listed, self.cursors.last_mut()) {
             cursor.skip_prefix(&name);
         }
-        self.level_pages += 1;
+        self.level.count += 1;
+        self.level.complete = (received - skipped) as i64;
         // A page can also be short because the cursor's window has ended.
-        if page.len() < received || page.len() as i64 > self.needed {
-            self.needed = page.len() as i64;
+        if page.len() < received || page.len() as i64 > self.level.needed {
+            self.level.needed = page.len() as i64;
         }
         Ok(Some(page))
     }

@@ -52,6 +52,8 @@ async fn subdirectories_are_skipped_and_flat_pages_stay_long() {
     let nested = |size| (0..10_000).map(move |n| format!("/a/{:04}/{n:05}", n / size));
     let [names, requests, sent] = cost(nested(5000)).await;
     assert!(names == 2 && requests <= 4 && sent < 100, "{names} {requests} {sent}");
+    let [names, requests, _] = cost(nested(100)).await;
+    assert!(names == 100 && requests < 20, "{names} {requests}");
     let [names, requests, _] = cost(nested(5)).await;
     assert!(names == 2000 && requests < 20, "{names} {requests}");
     let [names, requests, _] = cost((0..10_000).map(|n| format!("/a/{n:05}"))).await;
