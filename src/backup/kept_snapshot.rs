@@ -2,6 +2,7 @@
 //!
 //! A job that saves two clusters to one name keeps a file on every run. A newly kept file therefore
 //! replaces the kept files of a lower [`KeptRank`]. Of equal ones, the first and the newest stay.
+//! A much larger file stays too, because a cluster that has lost its data can pass its revision.
 
 use std::fs::{self, File};
 use std::io::{self, ErrorKind};
@@ -47,6 +48,11 @@ impl KeptRank {
             _ => false,
         }
     }
+}
+
+/// Returns whether a snapshot of `size` probably has data that one of `other_size` lacks.
+pub(crate) fn is_much_larger(size: u64, other_size: u64) -> bool {
+    size > 2 * other_size
 }
 
 /// The local file or the S3 object that a save replaces.
@@ -97,7 +103,9 @@ impl<'a> ReplacedSnapshot<'a> {
     ) -> Result<Vec<PathBuf>, Error> {
         let start = format!("{}{INFIX}", name_of(self.path));
         let mut outranked = Vec::new();
-        for (name, size) in self.directory.list("")? {
+        let files = self.directory.list("")?;
+        let Some(&kept_size) = files.get(&name_of(kept)) else { return Ok(Vec::new()) };
+        for (name, size) in files {
             let Some(ending) = name.strip_prefix(&start) else { continue };
             let (text, is_numbered) = match ending.split_once('.') {
                 Some((text, number)) if number.parse::<u64>().is_ok() => (text, true),
@@ -106,7 +114,8 @@ impl<'a> ReplacedSnapshot<'a> {
             let Some(other) = KeptRank::parse(text) else { continue };
             let path = self.path.with_file_name(&name);
             let is_repeat = other == rank && is_numbered && path != kept;
-            if !rank.exceeds(other) && !is_repeat {
+            let is_replaced = rank.exceeds(other) || is_repeat;
+            if !is_replaced || is_much_larger(size, kept_size) {
                 continue;
             }
             // Require that the name describes the file. A user's `etcd.db.before-3.6` must stay.

@@ -44,7 +44,7 @@ pub(crate) use catalog::BackupCatalog;
 pub(crate) use error::Error;
 pub(crate) use incident::IncidentSummary;
 pub(crate) use input::{ChosenChain, is_backup, open_input, split_location};
-pub(crate) use kept_snapshot::{KeptRank, ReplacedSnapshot};
+pub(crate) use kept_snapshot::{KeptRank, ReplacedSnapshot, is_much_larger};
 pub(crate) use keyring::BackupKeyring;
 pub(crate) use list::BackupListing;
 pub(crate) use restore::RestoreOptions;

@@ -76,6 +76,22 @@ fn kept_file_replaces_only_our_own_with_a_lower_revision() {
     );
 }
 
+#[test]
+fn small_or_damaged_kept_file_replaces_no_other() {
+    let home = tempfile::tempdir().unwrap();
+    let job = r#"ekctl put a 2; ekctl snapshot save 2.db
+        head -c 200000 /dev/zero | tr '\0' x | ekctl put large; ekctl snapshot save 3.db
+        ekctl put a 4; ekctl snapshot save 4.db
+        printf damaged | dd of=4.db bs=1 seek=$(($(wc -c <4.db) - 7)) conv=notrunc
+        ekd run -- sh -ec 'for n in 2 3 4 5; do ekctl put a $n; done; ekctl snapshot save 5.db'
+        mkdir b; cp 2.db b/n.db.before-2; cp 3.db b/n.db.before-3
+        ekd run -- bash -ec 'for n in 4 5; do
+            cp $n.db b/n.db; ekctl snapshot save b/n.db; echo $(ls b | grep -o "[0-9]") >>nights
+        done'"#;
+    fs::write(home.path().join("job"), job).unwrap();
+    assert_eq!(bash(home.path(), "ekd run -- bash -e job >&2; cat nights"), "2 3 4\n3 4 5\n");
+}
+
 #[tokio::test]
 async fn kept_file_outlasts_the_target_of_a_link() {
     let bench = Bench::new();

@@ -9,14 +9,15 @@
 use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
 
-use crate::backup::{self, KeptRank, ReplacedSnapshot, is_url};
+use crate::backup::{self, KeptRank, ReplacedSnapshot, is_much_larger, is_url};
 use crate::client::members::header;
 use crate::cmd::ctl::session::CtlSession;
 use crate::cmd::input::{self, WalChoice, environment};
 use crate::cmd::output::{humanize, warn, write_note};
 use crate::cmd::{Error, Exit, Mode};
 use crate::format::input::{Error as InputError, InputOptions};
-use crate::inspect::{self, Opening, StatusError};
+use crate::inspect::verify::find_wrong_hash;
+use crate::inspect::{self, Database, OpenError, Opening, StatusError};
 use crate::ops::snapshot_source::ChosenEndpoint;
 use crate::ops::survey::for_probes;
 
@@ -82,7 +83,7 @@ impl OldFile {
             Self::UnknownRevision => {
                 let file = open()?;
                 let size = read_size(&file).unwrap_or(0);
-                if size <= 2 * new_size {
+                if !is_much_larger(size, new_size) {
                     return Ok(None);
                 }
                 let (old, new) = (humanize(size), humanize(new_size));
@@ -95,7 +96,7 @@ impl OldFile {
                 Exit::Interrupted,
                 format!("{reason}, and the file cannot be kept: {error}"),
             )
-            .hint("save to another name, or replace the file with --force")
+            .hint(format!("allow writing {name}.before-*, or replace the file with --force"))
         })?;
         warn(format_args!("{reason}; the old file stays as {}", kept.display()));
         remove_outranked(&file, &kept, rank);
@@ -119,6 +120,13 @@ fn read_size(file: &ReplacedSnapshot<'_>) -> Option<u64> {
 }
 
 fn remove_outranked(file: &ReplacedSnapshot<'_>, kept: &Path, rank: KeptRank) {
+    if let KeptRank::Revision(_) = rank {
+        let wrong_hash = read(kept, InputOptions::default(), find_wrong_hash);
+        // A damaged file must not replace a sound one.
+        if !matches!(wrong_hash, Ok(Some(None))) {
+            return;
+        }
+    }
     let revision = |path: &Path| read_revision(path, InputOptions::default()).ok().flatten();
     match file.remove_outranked(kept, rank, revision) {
         Ok(removed) => {
@@ -130,8 +138,16 @@ fn remove_outranked(file: &ReplacedSnapshot<'_>, kept: &Path, rank: KeptRank) {
     }
 }
 
-/// Returns `None` if the file is encrypted, damaged or no snapshot.
 pub(super) fn read_revision(path: &Path, options: InputOptions) -> Result<Option<i64>, InputError> {
+    read(path, options, |database| Ok::<_, StatusError>(inspect::current_revision(database.tx())?))
+}
+
+/// Returns `None` if the file is encrypted, damaged or no snapshot.
+fn read<T, E: From<OpenError>>(
+    path: &Path,
+    options: InputOptions,
+    examine: impl FnMut(&Database<'_>) -> Result<T, E>,
+) -> Result<Option<T>, InputError> {
     let open = |options: &InputOptions| {
         input::open_for_checks(path, options, WalChoice::Unused, Mode::Native)
     };
@@ -148,8 +164,5 @@ pub(super) fn read_revision(path: &Path, options: InputOptions) -> Result<Option
         Err(error) if error.is_io() => return Err(error),
         Err(_) => return Ok(None),
     };
-    let read = inspect::with_database(input.path(), &Opening::default(), |database| {
-        Ok::<_, StatusError>(inspect::current_revision(database.tx())?)
-    });
-    Ok(read.ok())
+    Ok(inspect::with_database(input.path(), &Opening::default(), examine).ok())
 }
