@@ -45,6 +45,9 @@ impl TargetMember {
             ..Self::default()
         };
         if let Some(file) = &args.config {
+            if data_dir.as_os_str().is_empty() {
+                static_pod::reject_outdated_copy(file)?;
+            }
             // The line of a dry run also works before the manifest has moved.
             let unmoved = if file.exists() { None } else { StaticPod::of(file) };
             member = member.complete_from(unmoved.as_ref().map_or(file, |pod| &pod.active))?;
@@ -118,15 +121,22 @@ impl TargetMember {
 
     /// Says that etcd would start with its old data, if the settings name another directory.
     pub(super) fn warn_about_other_directory(&self, context: &UtlContext) {
-        if let Some(settings) = &self.settings
-            && names_other_directory(settings, &self.data_dir)
-        {
-            context.warn(format_args!(
-                "{} names another data directory; change it to {} before you start etcd",
-                settings.place(),
-                self.data_dir.display()
-            ));
+        let Some(settings) = &self.settings else { return };
+        if !names_other_directory(settings, &self.data_dir) {
+            return;
         }
+        let absolute = |path: &Path| std::path::absolute(path).unwrap_or_else(|_| path.to_owned());
+        let mut change = format!("change it to {}", absolute(&self.data_dir).display());
+        // With the old WAL, etcd would repeat the writes that the restore has discarded.
+        if let Some(wal_dir) = &self.wal_dir
+            && (settings.is_set(Flag::WalDir) || *wal_dir != self.data_dir.join(layout::WAL))
+        {
+            change += &format!(", and the WAL directory to {},", absolute(wal_dir).display());
+        }
+        context.warn(format_args!(
+            "{} names another data directory; {change} before you start etcd",
+            settings.place()
+        ));
     }
 
     /// Returns etcd's user, if this process can give files to it.

@@ -5,7 +5,9 @@
 use std::path::{Path, PathBuf};
 
 use crate::base::text::shell::quote_path;
-use crate::deployment::is_pod_manifest;
+use crate::cmd::Error;
+use crate::deployment::server_config::Flag;
+use crate::deployment::{self, NodeRoot, is_pod_manifest};
 use crate::maintain::parent_of;
 
 const DIRECTORY: &str = "manifests";
@@ -22,7 +24,7 @@ impl StaticPod {
     pub(super) fn of(config: &Path) -> Option<Self> {
         let file = std::path::absolute(config).ok()?;
         let active = match file.try_exists() {
-            Ok(false) => file.with_file_name(DIRECTORY).join(file.file_name()?),
+            Ok(false) => active_path(&file)?,
             _ => file,
         };
         let parked = parked_path(&active)?;
@@ -50,6 +52,35 @@ pub(super) fn moved_hint(config: &Path) -> Option<String> {
         return None;
     }
     Some(format!("if you have moved the manifest, pass --config {}", quote_path(&parked)))
+}
+
+/// Fails if `config` is older than a manifest that has not moved, and leads to other directories.
+///
+/// The line of a dry run names such a copy if etcd was stopped without the printed `mv`.
+pub(super) fn reject_outdated_copy(config: &Path) -> Result<(), Error> {
+    let Some(active) = active_path(config) else { return Ok(()) };
+    let describe = |file: &Path| {
+        let modified = file.metadata().ok()?.modified().ok()?;
+        let settings = deployment::load(file, &NodeRoot::default()).ok()?;
+        Some((modified, (settings.data_dir(), settings.path(Flag::WalDir))))
+    };
+    if is_pod_manifest(&active)
+        && let Some((copy_time, copy_directories)) = describe(config)
+        && let Some((time, directories)) = describe(&active)
+        && copy_time < time
+        && copy_directories != directories
+    {
+        let (copy, manifest) = (config.display(), active.display());
+        return Err(Error::usage(format!(
+            "{copy} is older than {manifest}, and names another data or WAL directory"
+        ))
+        .hint(format!("to restore the current member, pass --config {}", quote_path(&active))));
+    }
+    Ok(())
+}
+
+fn active_path(parked: &Path) -> Option<PathBuf> {
+    Some(parked.with_file_name(DIRECTORY).join(parked.file_name()?))
 }
 
 fn parked_path(active: &Path) -> Option<PathBuf> {

@@ -44,6 +44,38 @@ fn stop_of_a_static_pod_keeps_an_earlier_copy_and_the_old_path_gets_a_hint() {
 }
 
 #[test]
+fn new_directory_with_a_separate_wal_names_both_changes() {
+    let sandbox = member("data-3.6");
+    let [data, log, new, new_log] = ["data", "log", "new", "new-log"].map(|it| sandbox.path(it));
+    sandbox.write(
+        "env",
+        format!("ETCD_DATA_DIR={}\nETCD_WAL_DIR={}\n", data.display(), log.display()),
+    );
+    bash(&sandbox.path(""), "mv data/member/wal log; mkdir new new-log");
+    let restore = "ekutl snapshot restore backup --config env --data-dir new --wal-dir new-log \
+                   --name m0 --initial-advertise-peer-urls http://a:1 --initial-cluster m0=http://a:1";
+    let (new, new_log) = (new.canonicalize().unwrap(), new_log.canonicalize().unwrap());
+    let change = format!("to {}, and the WAL directory to {},", new.display(), new_log.display());
+    assert_has(&sandbox.succeeds(restore).stderr, &change);
+}
+
+#[test]
+fn outdated_copy_of_a_manifest_that_has_not_moved_is_refused() {
+    let sandbox = member("data-3.6");
+    let run = |script: &str| bash(&sandbox.path(""), script);
+    write_manifest(&sandbox, "m0", 21101, "data");
+    run("mkdir manifests; mv etcd.yaml manifests; cp -r data former");
+    write_manifest(&sandbox, "m0", 21101, "former");
+    let restore = "ekutl snapshot restore backup --config etcd.yaml";
+    // A newer copy is the manifest that the operator has prepared.
+    sandbox.succeeds(&format!("{restore} --dry-run"));
+    run("touch -t 202001010000 etcd.yaml");
+    let stderr = refused(&sandbox, restore, 128, "etcd.yaml is older than manifests/etcd.yaml");
+    sandbox.succeeds(&format!("ekutl snapshot restore backup {}", line_after(&stderr, "pass ")));
+    sandbox.succeeds("ekutl diff backup data");
+}
+
+#[test]
 fn other_file_in_a_directory_of_manifests_is_not_moved() {
     let sandbox = member("data-3.6");
     fs::create_dir(sandbox.path("manifests")).unwrap();
