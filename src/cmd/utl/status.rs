@@ -13,7 +13,8 @@ use crate::cmd::{Error, Exit, Progress, formats};
 use crate::format::input::InputSubject;
 use crate::inspect::logs;
 use crate::recovery::overview::{ContentFigures, FileSpan, InputKind, InputOverview};
-use crate::recovery::{self, RecoveryInput, source};
+use crate::recovery::source::{self, FileWal};
+use crate::recovery::{self, RecoveryInput};
 
 /// Summarize a data directory, snapshot or archive
 ///
@@ -54,7 +55,15 @@ pub(super) fn run(args: &StatusArgs, context: &mut UtlContext) -> Result<Exit, E
     if input.wal_dir().is_some() && !input.path().is_dir() {
         return Err(Error::usage("--wal-dir is for a data directory, and the input is a file"));
     }
-    let mut overview = read(input.files(&context.reader.opening), context)?;
+    let files = input.files(&context.reader.opening);
+    let wal = FileWal::of(files);
+    let path = if let FileWal::InMember(member) = &wal { member } else { files.path };
+    let mut overview = read(RecoveryInput { path, ..files }, context)?;
+    if let FileWal::Missing(warning) = &wal
+        && !overview.live
+    {
+        context.warn(format_args!("{warning}"));
+    }
     context.reader.name_inputs(&mut overview.problems);
     let report = Report { path: input.shown_path().display().to_string(), overview };
     format.write(&report, &mut context.out, write_text)?;

@@ -22,7 +22,7 @@ mod replay;
 
 pub(crate) use losses::{LossKind, RefusedInput};
 pub(crate) use open::{
-    AcceptedLosses, CheckedInput, CheckedInputError, Checks, InputUsage, check, decide_uncommitted,
-    describe_lone_file, open, open_assessed, replay_end,
+    AcceptedLosses, CheckedInput, CheckedInputError, Checks, FileWal, InputUsage, check,
+    decide_uncommitted, describe_lone_file, open, open_assessed, replay_end,
 };
 pub(crate) use replay::{describe_end, replay};

@@ -348,7 +348,14 @@ fn locate(input: RecoveryInput<'_>, checks: Checks<'_>) -> Result<CheckedInput, 
     if checks.replay != Some(false) {
         source.member = match kind {
             Kind::DataDir(_) => Some(input.path.to_owned()),
-            Kind::Database(_) | Kind::Snapshot(_) => member_with_wal(input, &mut source),
+            Kind::Database(_) | Kind::Snapshot(_) => match FileWal::of(input) {
+                FileWal::InMember(member) => Some(member),
+                FileWal::Missing(warning) if !source.is_running() => {
+                    source.warnings.push(warning);
+                    None
+                }
+                FileWal::Missing(_) | FileWal::None => None,
+            },
             _ => None,
         };
     }
@@ -412,18 +419,27 @@ fn lock(
     }
 }
 
-/// Returns the `member` directory around a database file, unless its WAL is missing.
-fn member_with_wal(input: RecoveryInput<'_>, source: &mut CheckedInput) -> Option<PathBuf> {
-    let member = member_around(input.path)?;
-    let directory = DataDir::open(&member).ok()?.with_wal_in(input.wal_dir);
-    if input.wal_dir.is_some() || !matches!(wal::has_segments(directory.wal()), Ok(false)) {
-        return Some(member);
-    }
-    if !source.is_running() {
+/// The WAL that belongs to a database file.
+pub(crate) enum FileWal {
+    /// The file is no member's database.
+    None,
+    /// It is in this `member` directory.
+    InMember(PathBuf),
+    /// A stopped member's file may lack writes, as this warning says.
+    Missing(String),
+}
+
+impl FileWal {
+    pub(crate) fn of(input: RecoveryInput<'_>) -> Self {
+        let Some(member) = member_around(input.path) else { return Self::None };
+        let Ok(directory) = DataDir::open(&member) else { return Self::None };
+        let directory = directory.with_wal_in(input.wal_dir);
+        if input.wal_dir.is_some() || !matches!(wal::has_segments(directory.wal()), Ok(false)) {
+            return Self::InMember(member);
+        }
         let reason = format!("{}: no WAL found", directory.wal().display());
-        source.warnings.push(describe_lone_file(input.path, &reason));
+        Self::Missing(describe_lone_file(input.path, &reason))
     }
-    None
 }
 
 fn find_losses(

@@ -296,7 +296,10 @@ async fn uncommitted_put_is_included_with_a_warning() {
         let outcome = sandbox.fails(format!("ekutl export input {flags}").trim_end(), 0, action);
         assert_eq!(parse(&outcome.stdout).unwrap().len(), keys);
     }
-    assert_eq!(sandbox.fails("ekutl status input -w json", 0, "included").json()["keys"], 21);
+    for input in ["input", "input/member/snap/db"] {
+        let status = sandbox.fails(&format!("ekutl status {input} -w json"), 0, "included");
+        assert_eq!(status.json()["keys"], 21, "{input}");
+    }
     sandbox.run("ekutl salvage --include-uncommitted input --out all.db");
     assert!(sandbox.succeeds("ekutl get pending all.db").stdout.starts_with("pending\n"));
     let history = sandbox.succeeds("ekutl history pending input --from-wal --who");
