@@ -2,7 +2,8 @@
 //! a variable is misspelled.
 //!
 //! An empty value usually comes from a failed step of a script. In both cases, the script meant
-//! another cluster. The guard refuses changes and backups.
+//! another cluster. The guard refuses changes. A misspelled variable names that cluster, so it also
+//! stops a backup. An empty one does not, because a job's template often leaves variables empty.
 
 use super::Setup;
 use crate::client::members::same_address;
@@ -17,7 +18,33 @@ use crate::deployment::server_config::closest;
 const TARGETS: [Flag; 5] =
     [Flag::Endpoints, Flag::Context, Flag::DiscoverySrv, Flag::Container, Flag::Pod];
 
-/// A flag or a variable that has failed to select a cluster.
+/// Why no cluster was selected.
+enum Cause {
+    EmptyFlag,
+    EmptyVariable(String),
+    Misspelled(String),
+}
+
+impl Cause {
+    /// Returns the cause's name, and its hint.
+    fn describe(&self) -> (String, &'static str) {
+        match self {
+            Self::EmptyFlag => {
+                ("an empty --context".to_owned(), "give the flag a value, or leave it out")
+            }
+            Self::EmptyVariable(name) => (
+                format!("an empty {name}"),
+                "give the variable a value, unset it, or name a context with --context",
+            ),
+            Self::Misspelled(name) => (
+                format!("the misspelled {name}"),
+                "correct the variable's name, unset it, or name a context with --context",
+            ),
+        }
+    }
+}
+
+/// A misspelled variable that names another cluster than the current context does.
 #[derive(Debug, Clone)]
 pub(super) struct FailedTarget {
     /// Names the cause and the context that applies instead.
@@ -36,9 +63,9 @@ impl Setup {
 
 /// Refuses changes through the applied `context`, unless it was named. `line` has the typed flags.
 pub(super) fn guard(setup: &mut Setup, context: &str, line: &Inherited) {
-    let (cause, hint) = match connection::context_value(line).as_deref() {
+    let cause = match connection::context_value(line).as_deref() {
         // The parser has warned about this flag.
-        Some("") => ("an empty --context".to_owned(), "give the flag a value, or leave it out"),
+        Some("") => Cause::EmptyFlag,
         Some(_) => return,
         None if config::variable(Flag::Context.variable()).is_some() => return,
         None => {
@@ -46,31 +73,32 @@ pub(super) fn guard(setup: &mut Setup, context: &str, line: &Inherited) {
             found
         }
     };
-    let subject = format!("with {cause}, context {}", single_line(context));
+    let (name, hint) = cause.describe();
+    let subject = format!("with {name}, context {}", single_line(context));
     if setup.read_only.is_none() {
         setup.read_only = Some(subject.clone());
         setup.read_only_hint = Some(hint);
     }
-    setup.failed_target = Some(FailedTarget { subject, hint });
+    if let Cause::Misspelled(_) = cause {
+        setup.failed_target = Some(FailedTarget { subject, hint });
+    }
 }
 
-/// Warns about a variable that fails to select a cluster, and returns it as a cause with its hint.
-fn find_failed_variable(setup: &Setup, context: &str) -> Option<(String, &'static str)> {
+/// Warns about a variable that fails to select a cluster, and returns it.
+fn find_failed_variable(setup: &Setup, context: &str) -> Option<Cause> {
     let effect = format!("reads go to the current context {}", single_line(context));
-    if let Some(variable) = TARGETS.into_iter().map(Flag::variable).find(|it| is_empty(it)) {
-        warn(format_args!("{variable} is empty; {effect}"));
-        let hint = "give the variable a value, unset it, or name a context with --context";
-        return Some((format!("an empty {variable}"), hint));
-    }
     for (name, value) in config::whole_environment() {
         let Some(name) = name.to_str() else { continue };
         if let Some(meant) = misspelled_target(name)
             && !names_own_target(meant, &value.to_string_lossy(), setup, context)
         {
             warn(format_args!("{name} is not {}; {effect}", meant.variable()));
-            let hint = "correct the variable's name, unset it, or name a context with --context";
-            return Some((format!("the misspelled {name}"), hint));
+            return Some(Cause::Misspelled(name.to_owned()));
         }
+    }
+    if let Some(variable) = TARGETS.into_iter().map(Flag::variable).find(|it| is_empty(it)) {
+        warn(format_args!("{variable} is empty; {effect}"));
+        return Some(Cause::EmptyVariable(variable.to_string()));
     }
     None
 }

@@ -102,11 +102,13 @@ fn backup_is_refused_unless_the_misspelled_variable_names_the_context() {
     for context in ["prod", "guarded"] {
         run(&format!("ekctl context use {context}")).exits(0);
         for backup in ["snapshot save saved", "backup run saved --once"] {
-            for value in ["ENDPOINT=127.0.0.1:1", "ENDPOINT=$url,127.0.0.1:1", "ENDPOINTS="] {
+            for value in ["ENDPOINT=127.0.0.1:1", "ENDPOINT=$url,127.0.0.1:1"] {
                 run(&format!("ETCDCTL_{value} ekctl {backup}")).exits(1).warns("nothing was saved");
             }
             assert!(!home.path("saved").exists());
-            run(&format!("ETCDCTL_ENDPOINT=$url ekctl {backup}; rm -r saved")).exits(0);
+            for value in ["ENDPOINT=$url", "POD="] {
+                run(&format!("ETCDCTL_{value} ekctl {backup}; rm -r saved")).exits(0);
+            }
         }
     }
 }
