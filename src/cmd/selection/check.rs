@@ -182,7 +182,8 @@ fn corrections(exclusion: &Glob, meaning: &Glob, key: &[u8], guesses: &[Glob]) -
         quote(&[typed, b"*"].concat())
     );
     if guesses.iter().all(|guess| guess.typed() != meaning.typed()) {
-        return vec![format!("to leave that key out, write --exclude {meant}"), if_empty];
+        // Name the replaced part, because it can be one alternative of a glob with braces.
+        return vec![format!("in place of {}, write --exclude {meant}", quote(typed)), if_empty];
     }
     if is_list(typed) {
         return vec![LIST_HINT.to_owned()];
