@@ -330,7 +330,7 @@ fn read_only_commands_take_a_key_file() {
     sandbox.script("import map.yaml; export --out e.ndjson; export --out e.gz --compress auto");
     std::fs::write(sandbox.path("get.json"), sandbox.ctl("get / --prefix -w json").ok()).unwrap();
     let files = ["map.yaml", "e.ndjson", "e.gz", "get.json"];
-    for file in sweep::last_or_all(files) {
+    for file in files {
         for command in [
             "get /app/port",
             "get /app/ --prefix --order DESCEND",

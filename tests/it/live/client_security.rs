@@ -190,7 +190,7 @@ async fn certificate_identity_survives_auth_changes() {
 #[tokio::test]
 #[ignore = "needs etcd in ETCDKIT_LIVE"]
 async fn jwt_is_renewed_after_an_auth_change() {
-    for (version, binary) in etcd::sampled_servers() {
+    for (version, binary) in etcd::servers() {
         let dir = tempfile::tempdir().unwrap();
         let key = write_file(dir.path(), "secret", "0123456789abcdef0123456789abcdef");
         let token = format!("jwt,priv-key={},sign-method=HS256,ttl=5m", key.display());

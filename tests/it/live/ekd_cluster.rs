@@ -70,7 +70,7 @@ impl<'a> User<'a> {
     }
 }
 
-/// Runs `test` concurrently for each installed version.
+/// Runs `test` concurrently for each of the [`sampled_servers`].
 fn each_version(test: impl Fn(&str, User<'_>) + Sync) {
     std::thread::scope(|threads| {
         for (version, etcd) in sampled_servers() {

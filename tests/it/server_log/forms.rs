@@ -153,7 +153,11 @@ static LINES: LazyLock<Vec<String>> = LazyLock::new(|| {
 });
 
 proptest! {
-    #![proptest_config(ProptestConfig { cases: sweep::seeds(24) as u32, ..ProptestConfig::default() })]
+    #![proptest_config(ProptestConfig {
+        cases: sweep::seeds(24) as u32,
+        rng_seed: proptest::test_runner::RngSeed::Fixed(1),
+        ..ProptestConfig::default()
+    })]
 
     #[test]
     fn rotation_at_any_line_changes_nothing(cuts: [Index; 2], turn in 0..3usize) {

@@ -2,7 +2,6 @@
 
 use super::setup::{CertificateDir, EKCTL, MUTUAL, put};
 use crate::support::etcd;
-use crate::support::sweep;
 
 /// Valid for both servers and clients.
 const VALID: [&str; 32] = [
@@ -139,8 +138,7 @@ fn ekctl_verifies_server_certificates() {
 #[test]
 fn ekd_verifies_client_certificates() {
     let certs = CertificateDir::new();
-    let versions = ["--tls-max-version=TLS1.2", "--tls-min-version=TLS1.3"];
-    for version in sweep::last_or_all(versions) {
+    for version in ["--tls-max-version=TLS1.2", "--tls-min-version=TLS1.3"] {
         check_client_certificates(&certs, &certs.serve(&[MUTUAL, version]).endpoint, &[]);
     }
 }

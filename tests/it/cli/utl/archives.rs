@@ -32,7 +32,7 @@ const DATABASE_COMMANDS: &[&str] = &[
     "ek-dump-db hash input",
     "ek-dump-db check input",
     "ek-dump-db pages input",
-    "ekutl snapshot restore input --data-dir restored && ekutl hashkv restored",
+    "ekutl snapshot restore input --data-dir restored",
 ];
 const DIRECTORY_COMMANDS: &[&str] = &[
     "ekutl members input",
@@ -131,6 +131,10 @@ fn assert_same_results(fixture: &str, commands: &[&str], packagings: &[(&str, Ve
         packed.write("input", bytes);
         for (_, line) in cells.iter().filter(|cell| cell.0 == *packaging) {
             assert_eq!(packed.run(line), expected[line], "{packaging}: {line}");
+            if line.ends_with("--data-dir restored") {
+                let hash = "ekutl hashkv restored";
+                assert_eq!(packed.run(hash), plain.succeeds(hash), "{packaging}");
+            }
         }
         assert_eq!(packed.succeeds("ekutl hashkv - <input").stdout, hash, "{packaging}");
     }

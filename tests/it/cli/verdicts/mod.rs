@@ -25,7 +25,12 @@ fn check(rows: &[Row]) {
     let mut cells = sweep::cells(rows, COLUMNS);
     cells.retain(|(row, column)| column.applies_to(&row.input));
     let cells = sweep::choose(cells, |(row, column)| {
-        [row.name.clone(), format!("{} {:?} {:?}", column.tool(), column.role, column.reads)]
+        // A sample verifies every row, because another command may not read the damaged file.
+        if column.line == "ekutl verify @" {
+            [row.name.clone()]
+        } else {
+            [format!("{} {:?} {:?}", column.tool(), column.role, column.reads)]
+        }
     });
     let mut wrong = Vec::new();
     let mut of_source = HashMap::new();

@@ -1,11 +1,11 @@
 //! Crashes during auth changes. A restart must find a prefix of the requests that includes every
 //! acknowledged one, and must repeat each permission decision.
 
-use crate::support::sweep;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Instant;
 
+use crate::support::sweep;
 use bytes::Bytes;
 use etcdkit::disk::Storage;
 use etcdkit::pb::authpb::Permission;

@@ -248,14 +248,13 @@ async fn check(arguments: &str, after: &str) {
         (Stop::FullAfterApply, Next::FinishAndUndo),
     ];
     let is_full = |stop| matches!(stop, Stop::FullDatabase | Stop::FullAfterApply);
-    let mut cells = sweep::cells(endings, [1..=1, 2..=2, 3..=u32::MAX]);
     // A full database accepts deletions.
-    cells.retain(|((stop, _), _)| !is_full(*stop) || !is_deletion);
+    let endings = endings.into_iter().filter(|(stop, _)| !is_full(*stop) || !is_deletion);
+    let endings = sweep::choose(endings, |(stop, next)| [format!("{stop:?}"), format!("{next:?}")]);
+    // The sample stops at the first transaction, because a command can end before a later one.
+    let mut cells = sweep::cells(endings, sweep::last_or_all([2..=u32::MAX, 1..=1]));
     // Each of these trials waits for two seconds.
     cells.retain(|((stop, _), limits)| *stop != Stop::SignalWithoutReply || limits.contains(&1));
-    let cells = sweep::choose(cells, |((stop, next), limits)| {
-        [format!("{stop:?}"), format!("{next:?}"), format!("{limits:?}")]
-    });
     for ((stop, next), limits) in cells {
         for limit in limits {
             let mut trial = Trial::start(arguments).await;

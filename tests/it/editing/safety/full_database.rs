@@ -9,7 +9,7 @@ use crate::support::sandbox::Outcome;
 #[test]
 #[ignore = "needs etcd"]
 fn selections_are_read_and_deleted_under_nospace() {
-    for (version, binary) in etcd::sampled_servers() {
+    for (version, binary) in etcd::servers() {
         let flags = ["--unsafe-no-fsync", "--quota-backend-bytes=1000000"];
         let cluster = Cluster::launch(&binary, 1, &flags);
         let run = |script: &str| {

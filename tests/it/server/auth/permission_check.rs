@@ -11,7 +11,6 @@ use super::harness::*;
 use crate::support::etcd;
 use crate::support::grpc_stream::Stream;
 use crate::support::runtime::block_on;
-use crate::support::sweep;
 use crate::support::wire;
 
 #[derive(Debug, Clone, Copy, PartialEq)]
@@ -154,16 +153,12 @@ fn check_every_rpc(server: &AuthHarness) {
         if let Some(urls) = request.get_mut("peerURLs") {
             urls.clone_from(&own_urls);
         }
-        let mut calls = sweep::cells(callers, [false, true]);
-        calls.retain(|(_, gateway)| !gateway || !route.is_empty());
-        let kinds =
-            |(caller, gateway): &(Caller, bool)| [format!("{caller:?}"), gateway.to_string()];
-        for (caller, gateway) in sweep::choose(calls, kinds) {
+        for (caller, gateway) in callers.into_iter().flat_map(|it| [(it, false), (it, true)]) {
             let token = token(needs, caller, revision);
-            let reply = if gateway {
-                server.post(&token, rpc, route, request.clone())
-            } else {
-                server.call(&token, rpc, request.clone())
+            let reply = match (gateway, route) {
+                (false, _) => server.call(&token, rpc, request.clone()),
+                (true, "") => continue,
+                (true, _) => server.post(&token, rpc, route, request.clone()),
             };
             let expected = rejection(needs, caller).or(permitted_error);
             let as_expected = match (&reply, expected) {
