@@ -115,9 +115,13 @@ impl Track {
         if reply.events.is_empty() && !reply.fragment && self.fragments.is_empty() {
             let revision = reply.header.as_ref().map_or(0, |header| header.revision);
             if addressed_to_watch {
+                // A replay ends at a progress notification. etcd sends none on request while a
+                // watch starts at a future revision. `floor` drops the repeated events.
+                let next =
+                    if self.splits_responses { revision } else { revision.saturating_add(1) };
                 // Never move back, because a lagging member can report a revision that the watch
                 // has passed.
-                self.resume = self.resume.max(revision.saturating_add(1));
+                self.resume = self.resume.max(next);
             }
             // Deliver periodic notifications only if the caller set `progress_notify`.
             return (!addressed_to_watch || self.wants_progress).then_some((reply, size));
@@ -192,6 +196,14 @@ mod tests {
         assert_eq!(track.create().start_revision, 8, "an event at 8 or 9 may be on its way");
         track.take(reply(9, &[9], false), 9, true);
         assert_eq!(track.create().start_revision, 10);
+    }
+
+    #[test]
+    fn replay_resumes_at_no_future_revision_after_a_notification() {
+        let mut track = track(5, None).splitting_responses(true);
+        track.created(&reply(9, &[], false));
+        track.take(reply(9, &[], false), 9, true);
+        assert_eq!(track.create().start_revision, 9);
     }
 
     #[test]
