@@ -16,6 +16,9 @@
 //! canceled helper costs time, and never an event.
 //!
 //! Only the first segment is delivered. If its watcher has no further event, then no watcher has.
+//!
+//! One batch decides the size of a round. If later values are much larger, etcd needs more memory
+//! for that round than for one watch.
 
 use std::cell::Cell;
 use std::mem;
@@ -30,7 +33,8 @@ use crate::pb::mvccpb::Event;
 const MAX_HELPERS: usize = 15;
 /// The expected size of all batches of one pass.
 const MAX_ROUND_BYTES: usize = 16 << 20;
-const MAX_HELD_BYTES: usize = 32 << 20;
+/// This is checked after a batch has arrived, so the peak is higher.
+const MAX_HELD_BYTES: usize = MAX_ROUND_BYTES;
 /// Helpers do not pay if a round receives this many times the bytes that it delivers.
 const MAX_WASTE: usize = 4;
 

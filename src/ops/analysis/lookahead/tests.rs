@@ -263,8 +263,8 @@ fn furthest_helpers_are_canceled_if_the_values_grow() {
     let usage = HelperUsage::default();
     let mut model = Model::new(&history, 9000, &usage);
     assert_eq!(model.run_promptly(2), None);
-    // The first watcher has delivered its batch, and three batches of helpers fitted.
-    assert_eq!(model.delivered.len(), 5000);
+    // The first watcher has delivered its batch, and one 10 MB batch of a helper fitted.
+    assert_eq!(model.delivered.len(), 3000);
 }
 
 #[test]
