@@ -273,7 +273,7 @@ fn status_names_the_uncommitted_writes_only_of_a_stopped_member() {
         };
         records.push(entry(0, term, index + 1, &request.encode_to_vec()));
     });
-    assert!(work.expect(0, "ekutl status data").stderr.contains("are left out"));
+    assert!(work.expect(0, "ekutl status data").stderr.contains("are included"));
     let _running = work.lock_as_etcd();
     let messages = work.expect(0, "ekutl status data").stderr;
     assert!(messages.is_empty(), "{messages}");
