@@ -54,27 +54,26 @@ pub(super) fn moved_hint(config: &Path) -> Option<String> {
     Some(format!("if you have moved the manifest, pass --config {}", quote_path(&parked)))
 }
 
-/// Fails if `config` is older than a manifest that has not moved, and leads to other directories.
+/// Fails if `config` is a copy of a manifest that has not moved, and leads to other directories.
 ///
 /// The line of a dry run names such a copy if etcd was stopped without the printed `mv`.
 pub(super) fn reject_outdated_copy(config: &Path) -> Result<(), Error> {
     let Some(active) = active_path(config) else { return Ok(()) };
-    let describe = |file: &Path| {
-        let modified = file.metadata().ok()?.modified().ok()?;
+    let directories = |file: &Path| {
         let settings = deployment::load(file, &NodeRoot::default()).ok()?;
-        Some((modified, (settings.data_dir(), settings.path(Flag::WalDir))))
+        Some((settings.data_dir(), settings.path(Flag::WalDir)))
     };
     if is_pod_manifest(&active)
-        && let Some((copy_time, copy_directories)) = describe(config)
-        && let Some((time, directories)) = describe(&active)
-        && copy_time < time
-        && copy_directories != directories
+        && let Some(of_copy) = directories(config)
+        && let Some(of_manifest) = directories(&active)
+        && of_copy != of_manifest
     {
         let (copy, manifest) = (config.display(), active.display());
         return Err(Error::usage(format!(
-            "{copy} is older than {manifest}, and names another data or WAL directory"
+            "{copy} names another data or WAL directory than {manifest}, which the kubelet reads"
         ))
-        .hint(format!("to restore the current member, pass --config {}", quote_path(&active))));
+        .hint(format!("to restore the current member, pass --config {}", quote_path(&active)))
+        .hint(format!("to restore the directory that {copy} names, also give it as --data-dir")));
     }
     Ok(())
 }

@@ -67,10 +67,8 @@ fn outdated_copy_of_a_manifest_that_has_not_moved_is_refused() {
     run("mkdir manifests; mv etcd.yaml manifests; cp -r data former");
     write_manifest(&sandbox, "m0", 21101, "former");
     let restore = "ekutl snapshot restore backup --config etcd.yaml";
-    // A newer copy is the manifest that the operator has prepared.
-    sandbox.succeeds(&format!("{restore} --dry-run"));
-    run("touch -t 202001010000 etcd.yaml");
-    let stderr = refused(&sandbox, restore, 128, "etcd.yaml is older than manifests/etcd.yaml");
+    sandbox.succeeds(&format!("{restore} --data-dir former --dry-run"));
+    let stderr = refused(&sandbox, restore, 128, "directory than manifests/etcd.yaml");
     sandbox.succeeds(&format!("ekutl snapshot restore backup {}", line_after(&stderr, "pass ")));
     sandbox.succeeds("ekutl diff backup data");
 }
