@@ -79,7 +79,9 @@ pub(super) fn guard(setup: &mut Setup, context: &str, line: &Inherited) {
         setup.read_only = Some(subject.clone());
         setup.read_only_hint = Some(hint);
     }
-    if let Cause::Misspelled(_) = cause {
+    if let Cause::Misspelled(variable) = &cause
+        && !is_empty(variable)
+    {
         setup.failed_target = Some(FailedTarget { subject, hint });
     }
 }

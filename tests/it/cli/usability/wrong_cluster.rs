@@ -106,7 +106,7 @@ fn backup_is_refused_unless_the_misspelled_variable_names_the_context() {
                 run(&format!("ETCDCTL_{value} ekctl {backup}")).exits(1).warns("nothing was saved");
             }
             assert!(!home.path("saved").exists());
-            for value in ["ENDPOINT=$url", "POD="] {
+            for value in ["ENDPOINT=$url", "ENDPOINT=", "POD="] {
                 run(&format!("ETCDCTL_{value} ekctl {backup}; rm -r saved")).exits(0);
             }
         }
